@@ -1,10 +1,10 @@
 import { appendFileSync, existsSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { removeFile } from '../core/runtime/remove.ts';
-import { writeAtomically } from './atomic-write.ts';
+import { renameWithRetries, writeAtomically } from './atomic-write.ts';
 import { eachLine } from './each-line.ts';
 import { type FileLock, lockFile } from './file-lock.ts';
 import { makeFolders } from './make-folders.ts';
@@ -100,16 +100,27 @@ export class CampaignFolder {
     );
   }
 
-  /** Deletes the list of runs. Throws instead if a newer release wrote it. */
-  clear(): void {
+  /**
+   * Empties the list of runs. If a run or a trial has failed, the old campaign is kept under the first free name among `NAME~1`,
+   * `NAME~2` ... Throws instead if a newer release wrote it.
+   */
+  startOver(isFailure: (line: unknown) => boolean): void {
     const file = join(this.path, RUNS_FILE);
-    if (hasFile(file)) {
-      eachLine(file, 0, (text) => {
-        parseLine(file, text, () => {});
-        return 'enough';
-      });
-    }
-    withStoreErrors(this.store, () => removeFile(file));
+    const record = this.record();
+    let hasFailure = record?.failedTrials !== undefined;
+    this.follow(0, (line) => {
+      hasFailure ||= isFailure(line);
+    });
+    withStoreErrors(this.store, () => {
+      if (record === undefined || !hasFailure) return removeFile(file);
+      let n = 1;
+      while (existsSync(`${this.path}~${n}`)) n++;
+      const kept = `${this.path}~${n}`;
+      makeFolders(kept);
+      const renamed = { ...record, name: basename(kept) };
+      writeAtomically(join(kept, CAMPAIGN_FILE), `${JSON.stringify(renamed, null, 2)}\n`);
+      if (hasFile(file)) renameWithRetries(file, join(kept, RUNS_FILE));
+    });
   }
 
   /** Appends lines. If the write fails, none of them is kept. */

@@ -114,7 +114,7 @@ export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
 
 /**
  * Stores a finished run and returns its ID. This is atomic: the run is written under `unfinished` and then moved. If a run with
- * the same spec and history already exists, only its outcome is rewritten, since a newer Momus may judge it differently.
+ * the same spec, history and result already exists, only its outcome is rewritten.
  */
 export function keepRun(
   runs: string,
@@ -177,7 +177,7 @@ export function sweepUnfinished(unfinished: string): void {
   }
 }
 
-/** Finds a stored run with the same spec and history among `id`, `id-2`, ..., stopping before `ownId`. */
+/** Finds a stored run with the same spec, history and result among `id`, `id-2`, ..., stopping before `ownId`. */
 function earlierCopy(runs: string, id: string, ownId: string, outcome: Outcome): string | undefined {
   for (let n = 1; numbered(id, n) !== ownId; n++)
     if (isSameRun(join(runs, numbered(id, n)), outcome)) return numbered(id, n);
@@ -208,10 +208,21 @@ export function newerRun(runs: string, id: string): string | undefined {
   return newest === id ? undefined : newest;
 }
 
-function isSameRun(path: string, { fingerprint, redactedFingerprint, spec }: Outcome): boolean {
+function isSameRun(path: string, outcome: Outcome): boolean {
+  const { fingerprint, redactedFingerprint, spec } = outcome;
   if (fingerprintIn(path) !== (redactedFingerprint ?? fingerprint)) return false;
+  // Integrity checks, assertions and checkers can judge the same history differently.
+  if (resultOf(JSON.parse(textIn(join(path, VERDICT_FILE))!)) !== resultOf(outcome)) return false;
   const text = textIn(join(path, SPEC_FILE));
   return text !== undefined && isSameSpec(text, formatSpec(spec));
+}
+
+function resultOf({ valid, verdicts }: Partial<Pick<Outcome, 'valid' | 'verdicts'>>): string {
+  const failures = verdicts?.filter((verdict) => verdict.valid !== true);
+  return JSON.stringify([
+    valid,
+    failures?.map(({ checker, valid, anomalies }) => [checker, valid, anomalies]),
+  ]);
 }
 
 function numbered(id: string, n: number): string {

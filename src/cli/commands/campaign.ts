@@ -13,6 +13,7 @@ import type { Style } from '../../report/style.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWithAll } from '../../run/user-files/registry-with.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
+import { buildId } from '../../search/campaign/build.ts';
 import { builtInCampaign } from '../../search/campaign/built-in.ts';
 import type { Executor } from '../../search/campaign/chunk.ts';
 import { localExecutor } from '../../search/campaign/local-executor.ts';
@@ -247,7 +248,11 @@ function intro(
   const lines = [`campaign ${name}: ${counted(tests.size, 'test')} on ${where}, ${scope}${exploredNote}`];
   if (resumed > 0) lines.push(`resuming after ${counted(resumed, 'run')} (--fresh starts over)`);
   if (otherBuild !== undefined)
-    lines.push(`starting over: the interrupted campaign ran on another build of Momus, ${otherBuild}`);
+    lines.push(
+      otherBuild.startsWith(buildId())
+        ? 'starting over: the code or the variables of a system have changed since the interrupted campaign'
+        : `starting over: the interrupted campaign ran on another build of Momus, ${otherBuild}`,
+    );
   return lines.join('\n');
 }
 

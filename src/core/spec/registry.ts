@@ -1,8 +1,11 @@
 import type { Checker } from '../../../checkers/checker.ts';
 import type { Nemesis } from '../../../nemeses/nemesis.ts';
 import type { Workload } from '../../../workloads/shared/workload.ts';
+import type { Deployed } from '../world/deploy.ts';
 import type { FunctionTests } from '../world/function-tests.ts';
 import type { System } from '../world/system.ts';
+import type { SpecInput } from './schema.ts';
+import type { UsedVariables } from './test-spec.ts';
 
 /**
  * The components that a spec (a test's settings) can refer to by name. A system is the software under test, a workload
@@ -14,6 +17,8 @@ export interface Registry {
   readonly nemeses: Readonly<Record<string, Nemesis>>;
   /** Checkers that a spec may name besides those of its workload. */
   readonly checkers?: Readonly<Record<string, () => Checker>>;
+  /** Returns the environment variables that the user's modules read in this test, with the spec's values or else the shell's. */
+  readonly variablesOf?: (input: SpecInput, deployed: Deployed, nodes: readonly string[]) => UsedVariables;
 }
 
 /**

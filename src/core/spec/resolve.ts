@@ -221,6 +221,7 @@ export function resolveSpec(
   });
   if (!mistakes.none || deployed === undefined || workload === undefined) return mistakes.throwAll();
   const systemParameters = deployed.parameters;
+  const variables = registry.variablesOf?.(input, deployed, nodes) ?? input.variables ?? {};
 
   const spec = inStoredOrder({
     system: input.system,
@@ -250,6 +251,7 @@ export function resolveSpec(
     ...mergeAccept(input.accept),
     ...(input.hosts && { hosts: input.hosts }),
     ...(input.images === undefined ? {} : { images: input.images }),
+    ...(Object.keys(variables).length > 0 && { variables }),
     ...(world === 'linux' || input.linux !== undefined
       ? { linux: { ...LINUX_DEFAULTS, ...withoutUndefined(input.linux ?? {}) } }
       : {}),

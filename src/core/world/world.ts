@@ -41,6 +41,8 @@ export interface Artifacts {
   readonly images?: Readonly<Record<string, string>> | undefined;
   /** Hashes of the real machine's files that programs have read, by path. */
   readonly files?: Readonly<Record<string, string>> | undefined;
+  /** The environment variables that the user's module has read. */
+  readonly variables?: Readonly<Record<string, string | null>> | undefined;
   /** Uncaught exceptions and traced events of the programs, if the simulated world kept them. */
   readonly trace?: readonly TraceEvent[] | undefined;
 }

@@ -41,7 +41,7 @@ import { withContinuation } from './continuation.ts';
 import { withDependenciesNamed } from './dependencies.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { withoutLateReplicas } from './late-replicas.ts';
-import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
+import { usedFilesOf, usedProgramsOf } from './programs-of.ts';
 import { withoutShortTimeouts } from './short-timeouts.ts';
 import { withVersionsNamed } from './versions.ts';
 import { withResultShapeCheck } from './wrong-results.ts';
@@ -96,6 +96,8 @@ export interface UnjudgedRun {
   readonly sites?: SiteVisits | undefined;
   /** Images that services of compose files used. */
   readonly images?: TestSpec['images'] | undefined;
+  /** The environment variables that the run has read. */
+  readonly variables?: TestSpec['variables'] | undefined;
   /** Machine-specific notes, which are kept out of a function test's history. */
   readonly notes?: readonly string[] | undefined;
 }
@@ -159,7 +161,7 @@ const CUT_SHORT =
 /** Combines the checkers' verdicts and the run's metadata into its outcome. */
 export function outcomeOf(
   resolved: SystemTest,
-  { history, counts, endedBy, images, ledger = [], cluster, hints, files }: UnjudgedRun,
+  { history, counts, endedBy, images, ledger = [], cluster, hints, files, variables }: UnjudgedRun,
   judged: readonly Verdict[],
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
@@ -197,7 +199,14 @@ export function outcomeOf(
     resolved.spec,
   );
   return {
-    spec: images === undefined ? resolved.spec : inStoredOrder({ ...resolved.spec, images }),
+    spec:
+      (images ?? variables) === undefined
+        ? spec
+        : inStoredOrder({
+            ...spec,
+            ...(images && { images }),
+            ...(variables && { variables: { ...spec.variables, ...variables } }),
+          }),
     valid: together(verdicts.map(({ valid }) => valid)),
     verdicts: verdicts.map((verdict) =>
       cluster && verdict.valid === false ? { ...verdict, cluster } : verdict,
@@ -206,7 +215,7 @@ export function outcomeOf(
     endedBy,
     platform: resolved.spec.world === 'virtual' ? platformOf(programsOf(resolved)) : undefined,
     programs: usedProgramsOf(resolved),
-    files: files ?? importedFilesOf(resolved),
+    files: usedFilesOf(resolved, files),
     fingerprint: fingerprint(history),
     counts,
   };

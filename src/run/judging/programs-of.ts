@@ -1,4 +1,4 @@
-import { isAbsolute, resolve } from 'node:path';
+import { isAbsolute } from 'node:path';
 import { PathView } from '../../core/runtime/path-view.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { deploy } from '../../core/world/deploy.ts';
@@ -10,7 +10,9 @@ import { commandsWith, locateBinary } from '../../worlds/local/programs/required
 import { hashesOf } from '../../worlds/servers/run-inputs.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
 import { importedFiles } from '../user-files/import-user-module.ts';
-import { isPath } from '../user-files/user-module.ts';
+import { withNamedFiles } from '../user-files/source-files.ts';
+import { codeFilesOf } from '../user-files/tested-code.ts';
+import { modulesOf } from '../user-files/user-module.ts';
 
 /** The local programs that a system requires or runs at its first start. Undefined for actors and remote hosts. */
 export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): UsedProgram[] | undefined {
@@ -34,12 +36,16 @@ export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): 
   return describePrograms(versions);
 }
 
-/** Hashes of the user's modules, for a system whose actors run in this thread. */
-export function importedFilesOf({ spec }: SystemTest): FileHashes | undefined {
-  if (!isPath(spec.system) || !isSimulated(spec.world)) return undefined;
-  const view = views.get(spec.system) ?? new PathView(resolve(spec.system));
-  views.set(spec.system, view);
-  return hashesOf(importedFiles(), view);
+/** Hashes of the code of a run. `read` has the files that its programs have read, if its world observes that. */
+export function usedFilesOf(test: SystemTest, read: FileHashes | undefined): FileHashes | undefined {
+  const [entry] = modulesOf(test.spec);
+  if (entry === undefined) return read;
+  const view = views.get(entry) ?? new PathView(entry);
+  views.set(entry, view);
+  if (!isSimulated(test.spec.world)) return hashesOf(codeFilesOf(test), view);
+  // Workloads, nemeses and checkers run outside the world.
+  const parts = withNamedFiles(modulesOf({ ...test.spec, system: undefined }));
+  return { ...hashesOf(read === undefined ? importedFiles() : parts, view), ...read };
 }
 
 const views = new Map<string, PathView>();

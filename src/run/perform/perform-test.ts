@@ -215,6 +215,7 @@ async function performHere(
     moments: coverage?.moments,
     images: artifacts.images,
     files: artifacts.files,
+    variables: artifacts.variables,
     sabotaged: saboteur?.log,
     timeLimit: cutoff?.timeLimit,
   };

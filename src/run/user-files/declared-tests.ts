@@ -10,6 +10,7 @@ import { isRealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { declaredInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
 import { declaredInWorker, prepareProcess } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { stampOf } from './follow-imports.ts';
+import { sourcesOf } from './source-files.ts';
 import { asksForRealTime } from './static/real-time-tests.ts';
 import { exportsSystem } from './static/required-export.ts';
 
@@ -116,12 +117,6 @@ function matchesWithImports(file: string, pattern: RegExp): boolean {
       for (const candidate of sourcesOf(resolve(dirname(importer), path!))) files.add(candidate);
   }
   return false;
-}
-
-/** The files that an import may mean: TypeScript names a source by its output, and bundlers omit the extension. */
-function sourcesOf(path: string): string[] {
-  const suffixes = ['.ts', '.js', '/index.ts', '/index.js'];
-  return [path, path.replace(/js$/, 'ts'), ...suffixes.map((suffix) => path + suffix)];
 }
 
 /** The text of a file, or an empty string if it cannot be read. Importing the file reports that error later. */

@@ -47,7 +47,8 @@ export function importedFiles(): Iterable<string> {
   return stamps.keys();
 }
 
-function invalidateModules(): void {
+/** Makes the next import load all user files again. */
+export function invalidateModules(): void {
   version++;
   imported.clear();
   const { cache } = createRequire(import.meta.url);

@@ -3,7 +3,8 @@ import type { Registry, TestRegistry } from '../../core/spec/registry.ts';
 import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { registry } from '../registry.ts';
-import { declaredTests } from './declared-tests.ts';
+import { declaredTests, hasFunctionTests } from './declared-tests.ts';
+import { applyVariables, variablesOf } from './module-variables.ts';
 import { placeInSystem } from './place.ts';
 import { validateSystem } from './shape.ts';
 import { type UserSystem, withSystemDefaults } from './system-file.ts';
@@ -11,7 +12,7 @@ import { exportedBy, isPath } from './user-module.ts';
 import { type Named, withUserParts } from './user-parts.ts';
 
 /** The registry without any user files. */
-const BUILT_IN: TestRegistry = { ...registry, functionTests: {} };
+const BUILT_IN: TestRegistry = { ...registry, functionTests: {}, variablesOf };
 
 /** The registry plus every part that a spec gives as a path. Rejects with a `UsageError` if a file lacks its export. */
 export async function registryWith(named: Named): Promise<TestRegistry> {
@@ -19,12 +20,16 @@ export async function registryWith(named: Named): Promise<TestRegistry> {
 }
 
 /** The registry plus the file at `system`, if that is a path. The file exports a system or declares function tests. */
-async function registryWithSystem({ system, ...selection }: Named): Promise<TestRegistry> {
+async function registryWithSystem(named: Named): Promise<TestRegistry> {
+  const { system, ...selection } = named;
   if (system !== undefined && /\.ya?ml$/.test(system))
     throw new UsageError(
       `${system}: is not a test; if it is a compose file, momus init ${system} writes a test for it; if it is a spec, pass it with --spec`,
     );
-  if (system === undefined || !isPath(system)) return BUILT_IN;
+  const isFile = system !== undefined && isPath(system);
+  // Function tests take their variables from the spec as they run.
+  applyVariables(named.variables === undefined || (isFile && hasFunctionTests(system)) ? {} : named);
+  if (!isFile) return BUILT_IN;
   const tests = await declaredTests(system, selection);
   if (tests !== undefined) return { ...BUILT_IN, functionTests: { [system]: tests } };
   guardThread();

@@ -13,6 +13,21 @@ export function isPath(system: string): boolean {
   return /[\\/]/.test(system) || MODULE.test(system);
 }
 
+/** The parts of a test that may be given as paths to user files. */
+export interface ModulePaths {
+  readonly system?: string | undefined;
+  readonly workload?: string | undefined;
+  readonly nemeses?: readonly { readonly name: string }[] | undefined;
+  readonly checkers?: readonly string[] | undefined;
+}
+
+/** The absolute paths of the user's modules in a system test. */
+export function modulesOf({ system, workload, nemeses = [], checkers = [] }: ModulePaths): string[] {
+  return [system, workload, ...nemeses.map(({ name }) => name), ...checkers].flatMap((name) =>
+    name !== undefined && isPath(name) ? [resolve(name)] : [],
+  );
+}
+
 /** Imports a user module and returns one export, unvalidated. Throws a `UsageError` if it is missing. */
 export async function exportedBy(path: string, exportName: ExportName = 'system'): Promise<unknown> {
   const file = moduleAt(path, exportName);

@@ -10,15 +10,10 @@ import { own } from '../../core/world/own.ts';
 import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import type { TestSelection } from './declared-tests.ts';
-import { exportedBy, isPath } from './user-module.ts';
+import { exportedBy, isPath, type ModulePaths } from './user-module.ts';
 
-/** The parts of a test that may be given as paths to user files. */
-export interface Named extends TestSelection {
-  readonly system?: string | undefined;
-  readonly workload?: string | undefined;
-  readonly nemeses?: readonly { readonly name: string }[] | undefined;
-  readonly checkers?: readonly string[] | undefined;
-}
+/** The settings that determine which user files a test needs, and how they are loaded. */
+export type Named = TestSelection & ModulePaths;
 
 /** A user-defined workload, for a system that serves the functions of a built-in workload. */
 export type UserWorkload = Pick<Workload, 'generator' | 'checkers'> &

@@ -5,6 +5,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { tracksElections } from '../../core/spec/test-spec.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { moduleEnvironment } from '../../worlds/hosts/shell/module-environment.ts';
 import { requirePackages } from '../../worlds/local/npm-packages.ts';
 import type { ServersOptions } from '../../worlds/node/servers/servers-world.ts';
 import { simWorld } from '../../worlds/sim/world.ts';
@@ -54,6 +55,7 @@ export function serversOptions(
     syncsAtStart: spec.syncAtStart,
     module: moduleOf(resolved),
     isOfUser: !Object.values(registry.systems).includes(system),
+    environment: (inputs) => moduleEnvironment(inputs, spec.variables),
     system: system.name,
     workload: resolved.workload.like ?? spec.workload,
     results: resultRulesOf(resolved.workload, resolved.workloadOptions.guarantees),

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { isPath } from '../../run/user-files/user-module.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { codeId } from '../../run/user-files/tested-code.ts';
 import { VERSION } from '../../version.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -18,13 +19,10 @@ export function buildId(): string {
   return cachedId;
 }
 
-/** Returns the build ID, extended with a hash of the users' system files so that editing one of them changes it. */
-export function buildIdWith(systems: Iterable<string>): string {
-  const files = [...new Set(systems)].filter((system) => isPath(system) && existsSync(system)).sort();
-  if (files.length === 0) return buildId();
-  const hash = createHash('sha256');
-  for (const file of files) hash.update(`${file}\n`).update(readFileSync(file));
-  return `${buildId()}.${hash.digest('hex').slice(0, 8)}`;
+/** Returns the build ID, extended with the `codeId` of these tests. */
+export function buildIdWith(tests: readonly ResolvedSpec[]): string {
+  const code = codeId(tests);
+  return code === '' ? buildId() : `${buildId()}.${code}`;
 }
 
 function hashOfCode(): string {

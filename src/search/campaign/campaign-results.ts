@@ -80,11 +80,7 @@ export class CampaignResults {
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
     this.scheduler = new Scheduler(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
-    this.build = buildIdWith(
-      campaign.cells.flatMap(({ resolved: { spec, kind } }) =>
-        kind === 'system' ? [spec.system, spec.workload] : [spec.system],
-      ),
-    );
+    this.build = buildIdWith(campaign.cells.map(({ resolved }) => resolved));
     this.folder = new CampaignFolder(store.folder, campaign.name);
     this.folder.open();
     try {
@@ -97,7 +93,7 @@ export class CampaignResults {
     this.resumed = this.tally.total.runs;
   }
 
-  /** Restores the runs of an interrupted process, or clears them. Returns that process's build ID if it differs from this build. */
+  /** Restores the runs of an interrupted process, or sets them aside. Returns that process's build ID if it differs from this build. */
   private resume(fresh: boolean): string | undefined {
     const last = this.folder.record();
     const interrupted = last !== undefined && !last.ended && !fresh;
@@ -107,7 +103,7 @@ export class CampaignResults {
       this.folder.read((line) => this.restoreLine(line as IndexLine));
       for (const line of (last.failedTrials ?? []) as readonly RunSummary[])
         if (this.cells.has(line.cell)) this.addFailedTrial(line);
-    } else this.folder.clear();
+    } else this.folder.startOver((line) => (line as IndexLine).valid !== true);
     return interrupted && last.build !== this.build ? last.build : undefined;
   }
 

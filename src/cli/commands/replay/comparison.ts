@@ -7,7 +7,7 @@ import type { Comparison } from '../../../run/stored-runs/compare-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { recordedByText } from '../../reports/earlier-release.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { runEnvironmentOf, whatChanged } from './what-changed.ts';
+import { changedCode, runEnvironmentOf, whatChanged } from './what-changed.ts';
 
 /** Results of the replay that the comparison needs. */
 interface Replayed extends Outcome {
@@ -32,7 +32,10 @@ export function comparisonText(
     const cutShortText = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
     const hash = compared.fingerprint === undefined ? '' : `, fingerprint ${compared.fingerprint}`;
     const sameText = `the same run: ${grouped(compared.events)} events${hash}`;
-    return `  ${paint.green('✓')} ${compared.cutShort ? cutShortText : sameText}`;
+    return [
+      `  ${paint.green('✓')} ${compared.cutShort ? cutShortText : sameText}`,
+      ...changedCode(record, runEnvironmentOf(replay)).map((change) => `  ${paint.yellow('!')} ${change}`),
+    ].join('\n');
   }
   const { index, recorded = 'has ended', replayed = 'has ended' } = compared.difference;
   const [before, after] = cutToDifference(recorded, replayed, width - 14);

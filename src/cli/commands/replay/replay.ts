@@ -14,6 +14,7 @@ import { diagramOf } from '../../../report/space-time/diagram.ts';
 import { testHeader } from '../../../report/test-header.ts';
 import { fingerprintOf } from '../../../run/judging/judge.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
+import { usedFilesOf, usedProgramsOf } from '../../../run/judging/programs-of.ts';
 import { performTest } from '../../../run/perform/perform-test.ts';
 import { ProgressMeter } from '../../../run/pool/run-progress.ts';
 import { isUnconfirmed } from '../../../run/snapshots/confirm.ts';
@@ -41,7 +42,7 @@ import { findMovedFailure } from './moved-failure.ts';
 import { hasFinding, type Nearby, nearbyAmong, nearbyText, searchNearby } from './nearby.ts';
 import { type OpenedRun, openRunOrFile } from './open-spec.ts';
 import { replayPage, showRecorded } from './replay-page.ts';
-import { changesBetween, runEnvironmentOf } from './what-changed.ts';
+import { changedCode, changesBetween, runEnvironmentOf } from './what-changed.ts';
 
 /** `momus replay`: replays a run and, if a changed program now passes, also tries other seeds. Returns the exit code. */
 export async function replay(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
@@ -224,6 +225,14 @@ async function runAgain(
     previousVerdict === undefined ? 'has no verdict' : `was ${VALIDITY[String(previousVerdict)]}`;
   const note = `the ${resolved.spec.world} world has real time and real randomness, so this is a new run of the same spec, not a replay`;
   terminal.out(`  ${terminal.paint.dim(`${note}; ${run} ${previousText}`)}`);
+  if (recorded.record === undefined || resolved.kind === 'function') return code;
+  const now = {
+    spec: resolved.spec,
+    programs: usedProgramsOf(resolved),
+    files: usedFilesOf(resolved, undefined),
+  };
+  for (const change of changedCode(recorded.record, runEnvironmentOf(now)))
+    terminal.out(`  ${terminal.paint.yellow('!')} ${change}`);
   return code;
 }
 

@@ -71,6 +71,12 @@ export function whatChanged(
     : `the cause is unknown: the recorded versions and the hashes of ${counted(count, 'file')} match`;
 }
 
+/** Names the changes in the tested code, which can change a verdict even if the history stays the same. */
+export function changedCode(before: RunEnvironment | undefined, now: RunEnvironment): readonly string[] {
+  if (before === undefined) return [];
+  return changesBetween(before, { ...now, momus: before.momus, commit: before.commit }, false).software;
+}
+
 /** Pairs each changed program of the recorded run with its replacement of the same name. */
 function changedPrograms(
   before: readonly UsedProgram[],
@@ -121,7 +127,13 @@ function majorOf(version: string): string | undefined {
 }
 
 /** Returns the circumstances of a run that this process has performed. */
-export function runEnvironmentOf({ spec, platform, servers, programs, files }: Outcome): RunEnvironment {
+export function runEnvironmentOf({
+  spec,
+  platform,
+  servers,
+  programs,
+  files,
+}: Pick<Outcome, 'spec' | 'platform' | 'servers' | 'programs' | 'files'>): RunEnvironment {
   const entry = isPath(spec.system) ? resolve(spec.system) : undefined;
   return { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs, files, entry };
 }

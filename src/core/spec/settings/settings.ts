@@ -375,7 +375,7 @@ export const SETTINGS = {
    * the image. A stored spec records them, so that its run uses the same images even after a tag has moved.
    */
   images: { type: ({ z }) => z.record(z.string(), z.string()).readonly(), inFunctions: true },
-  /** The shell variables that a function test and its Compose files read, except secrets. A stored spec records them, so that it replays in any shell. */
+  /** The shell variables that a test's modules and Compose files read, except secrets. A stored spec records them, so that it replays in any shell. */
   variables: { type: ({ z }) => z.record(z.string(), z.string().nullable()).readonly(), inFunctions: true },
   /** Whether network faults also hit the clients' links. With `healthy` they never do, as with Jepsen's control node. */
   'linux.clientNetwork': {

@@ -17,7 +17,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export const PROJECT_DIRECTORY = '(project directory)';
 
 /**
- * The shell's variables as one run of a function test sees them. Recorded values take precedence, and every read is
+ * The shell's variables as one run sees them. Recorded values take precedence, and every read is
  * recorded.
  */
 export class ShellVariables {
@@ -38,6 +38,10 @@ export class ShellVariables {
     const recorded = this.recorded.get(name);
     if (recorded !== undefined && recorded !== NOT_STORED) return recorded ?? undefined;
     return Object.hasOwn(this.shell, name) ? this.shell[name] : undefined;
+  }
+
+  isRecorded(name: string): boolean {
+    return this.recorded.has(name);
   }
 
   read(name: string): string | undefined {

@@ -33,8 +33,11 @@ export class TestEnvironment {
   private readonly resolvedNames = new Set<string | symbol>();
   private readonly probes = new Map<string, number>();
 
-  /** `file` is the test file. */
-  constructor(shell: ShellVariables, file: string, paths: Paths) {
+  private readonly listsRecorded: boolean;
+
+  /** `file` is the test file or module. With `listsRecorded`, an enumeration also reveals all variables in the spec. */
+  constructor(shell: ShellVariables, file: string, paths: Paths, { listsRecorded = false } = {}) {
+    this.listsRecorded = listsRecorded;
     this.paths = paths;
     this.shell = shell;
     this.file = file;
@@ -100,7 +103,9 @@ export class TestEnvironment {
       this.notes.add(
         `${basename(direct.file)}:${direct.line} enumerates process.env, which lists only those variables of your shell that this file or the test file mentions. To pass on another one, name it: { NAME: process.env.NAME }`,
       );
-    const isMentioned = (name: string) => [this.file, ...files].some((file) => this.isMentioned(file, name));
+    const isMentioned = (name: string) =>
+      (this.listsRecorded && this.shell.isRecorded(name)) ||
+      [this.file, ...files].some((file) => this.isMentioned(file, name));
     return this.shell.list().filter((name) => !this.resolvedNames.has(name) && isMentioned(name));
   }
 }

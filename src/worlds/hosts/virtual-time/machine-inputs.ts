@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import type { Recording } from '../../../core/function-test/run/recording.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
-import { asVariables, isEnvFile, secretsInFile } from '../../../core/secrets/env-files.ts';
+import { asVariables } from '../../../core/secrets/env-files.ts';
 import { copiedAsPlain } from '../../node/bindings/threads/plain-proxies.ts';
 import { fixPaths, type ProgramPaths } from '../../node/files/program-paths.ts';
 import { hostFoldersOf } from '../../node/files/project-folders.ts';
@@ -11,7 +11,7 @@ import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { testSearchPath } from '../installed-programs/test-path.ts';
-import { trackEnvFiles } from '../shell/read-secrets.ts';
+import { trackEnvFilesOf } from '../shell/read-secrets.ts';
 import { ShellVariables } from '../shell/shell-variables.ts';
 import { TestEnvironment } from '../shell/test-environment.ts';
 
@@ -28,8 +28,7 @@ export class MachineInputs {
   private readonly task: Task;
   private inputs: RunInputs | undefined;
   private paths: ProgramPaths | undefined;
-  /** How many of the opened files `envFiles` has examined. */
-  private examinedFiles = 0;
+  private envFiles: () => readonly string[] = () => [];
 
   constructor(task: Task) {
     this.task = task;
@@ -47,8 +46,7 @@ export class MachineInputs {
     const inputs = inputsOf(sim);
     this.inputs = inputs;
     inputs.entry = this.task.file;
-    this.examinedFiles = 0;
-    trackEnvFiles(() => this.envFiles());
+    this.envFiles = trackEnvFilesOf(inputs);
     inputs.searchPath = this.path;
     const view = inputs.paths;
     recording.portable = (event) => view.seenInData(event);
@@ -64,16 +62,6 @@ export class MachineInputs {
   /** Lets the test's own process read the variables of the shell. */
   showShellTo({ realm }: Process): void {
     realm.process.env = copiedAsPlain(this.environment.around(realm.process.env));
-  }
-
-  /** The environment files with secrets that the test, its programs or its Compose files have read so far. */
-  private envFiles(): string[] {
-    if (this.inputs === undefined) return [];
-    const { opened, envFiles, paths } = this.inputs;
-    for (const file of [...opened].slice(this.examinedFiles))
-      if (isEnvFile(file, paths.project)) envFiles.add(file);
-    this.examinedFiles = opened.size;
-    return [...envFiles].filter((file) => secretsInFile(file).length > 0).sort();
   }
 
   /** Adds the used programs, files and variables to the run's result. `failure` is the error with which the test failed. */

@@ -112,6 +112,7 @@ export interface SpecResult {
   readonly hints?: readonly string[] | undefined;
   readonly sites?: SiteVisits | undefined;
   readonly files?: FileHashes | undefined;
+  readonly variables?: TestSpec['variables'] | undefined;
   /** The time at which the servers of the virtual world were ready. The time limit counts from then. */
   readonly readyAt?: Nanos | undefined;
   /** The time limit, if the run has lowered it. */

@@ -4,12 +4,20 @@ import type { Client, Completion } from '../../../core/world/client.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { Host, Running } from '../machine/host.ts';
+import type { Process } from '../process/process.ts';
 import type { ProcessEnd } from '../process/process-end.ts';
 import { plainError } from './control-process/plain-error.ts';
 import type { ControlCalls, Done, PlainError, SimulationCalls } from './control-process/protocol.ts';
 
 /** The program that the control node runs. */
 export const CONTROL = fileURLToPath(new URL('./control-process/main.js', import.meta.url));
+
+/** The environment variables of a user's module. */
+export interface ModuleEnvironment {
+  showTo(process: Process): void;
+  /** The variables and environment files that the run has read, as a spec stores them. */
+  used(): Readonly<Record<string, string | null>> | undefined;
+}
 
 /** The part of a simulation that the control node uses. */
 interface ControlContext {
@@ -52,12 +60,13 @@ export class ControlNode {
   }
 
   /** Provides the `momus/simulation` module to the process. Call it before the program's first line runs. */
-  equip(simulation: Omit<SimulationCalls, 'ready'>): void {
+  equip(simulation: Omit<SimulationCalls, 'ready'>, environment: ModuleEnvironment | undefined): void {
     const ready = (remote: ControlCalls) => {
       this.remote = remote;
       this.sim.wakeAt(this.sim.now, this.onReady);
     };
     const { process } = this.running;
+    environment?.showTo(process!);
     process!.modules.provide('momus/simulation', () => ({ simulation: { ...simulation, ready } }));
     // This handle keeps the process alive even while it has no connections.
     process!.handles.add({ keepsAlive: true, abandon() {} });

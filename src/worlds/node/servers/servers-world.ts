@@ -30,7 +30,7 @@ import type {
 import { logLevelOf } from '../../servers/log-level.ts';
 import { launchedIn } from '../../servers/node-versions.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
-import { inputsOf } from '../../servers/run-inputs.ts';
+import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import { clockJumpOf, linkFault } from '../../servers/shutdown-world.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
 import { performAimed, performAtSite } from '../../sim/faults/aimed-faults.ts';
@@ -46,7 +46,7 @@ import { createLan } from '../machine/lan-in.ts';
 import { keepScopes } from '../modules/scopes.ts';
 import { declareSourceUrls } from '../modules/source-urls.ts';
 import { evaluateOn } from '../process/evaluate.ts';
-import { CONTROL, ControlNode } from './control-node.ts';
+import { CONTROL, ControlNode, type ModuleEnvironment } from './control-node.ts';
 import type { ControlTask, SimulationCalls } from './control-process/protocol.ts';
 import { BorrowedSocket } from './http/borrowed-socket.ts';
 import { LeaderTracker } from './leader-tracker.ts';
@@ -65,6 +65,8 @@ export interface ServersOptions
   readonly deployment: ProcessDeployment;
   /** Whether `module` is a user's file rather than a built-in system. If so, it determines the project directory. */
   readonly isOfUser?: boolean;
+  /** Creates the environment of a user's module. Without it, the module sees no variables. */
+  readonly environment?: ((inputs: RunInputs) => ModuleEnvironment) | undefined;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   readonly fileSystem?: FileSystemKind | undefined;
@@ -108,6 +110,7 @@ class ServersRun {
   private readonly sim: Simulation;
   private readonly control: ControlNode;
   private readonly controlHost: Host;
+  private readonly environment: ModuleEnvironment | undefined;
   private readonly machines = new Map<NodeId, NodeServers>();
   private readonly locations: readonly NodeLocation[];
   private readonly diskFaults = new DiskFaultLog(() => this.sim.now);
@@ -137,6 +140,7 @@ class ServersRun {
     });
     this.sim = sim;
     if (options.isOfUser) inputsOf(sim).entry = module;
+    if (options.isOfUser) this.environment = options.environment?.(inputsOf(sim));
     const view = inputsOf(sim).paths;
     this.portable = (text) => view.seenIn(text);
     this.control = new ControlNode(sim, this.portable);
@@ -238,7 +242,11 @@ class ServersRun {
         const { counts } = await world.stop();
         for (const machine of this.machines.values()) machine.close();
         this.clientMachine?.close();
-        return { counts: { ...counts, exits: this.exits }, files: inputsOf(sim).hashes() };
+        return {
+          counts: { ...counts, exits: this.exits },
+          files: inputsOf(sim).hashes(),
+          variables: this.environment?.used(),
+        };
       },
       run: (body) => world.run(() => Promise.race([this.untilExitsAreReported(body), control.failure])),
     };
@@ -415,7 +423,7 @@ class ServersRun {
     const { sim, control } = this;
     return {
       onLine: (_, __, line) => sim.observer(lineObservation(CLIENTS, line)),
-      onStart: () => control.equip(this.simulationCalls()),
+      onStart: () => control.equip(this.simulationCalls(), this.environment),
       onLoaded() {},
       onListening() {},
       onOutput: (_, __, stream, text) =>

@@ -1,0 +1,84 @@
+// @module-tag slow
+
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { filesNamedBy, withNamedFiles } from '../../../src/run/user-files/source-files.ts';
+import { codeId } from '../../../src/run/user-files/tested-code.ts';
+import { inShell, storedRun } from '../../cli/in-shell.ts';
+import { project } from '../../worlds/node/project.ts';
+import { registerProject } from './register-server.ts';
+
+const TEST = ['test', './store.mjs', '--nemesis', 'none'];
+
+test.each([
+  ['a hook', "{ SYNC: process.env.SYNC ?? 'on' }", undefined],
+  ['an import', 'early', "const { SYNC = 'on' } = process.env; export const early = { SYNC };"],
+  ['a copy of the environment', '{ ...process.env }', undefined],
+  ['a computed name', "{ ['SY' + 'NC']: process.env['sync'.toUpperCase()] }", undefined],
+])('a variable that %s reads reaches the server, and a replay has its value', async (_, env, config) => {
+  const folder = registerProject(env, config);
+  expect(await inShell(folder, { SYNC: 'off', UNRELATED: 'x' }, ...TEST)).toMatchObject({ code: 1 });
+  const { id, spec } = storedRun(folder);
+  expect(spec).toMatch(/SYNC: "?off/);
+  expect(spec).not.toContain('UNRELATED');
+  expect((await inShell(folder, { SYNC: 'on' }, 'replay', id)).text).toContain('✓ the same run');
+});
+
+test('a different result is stored beside the old one, and a replay names the changed file', async () => {
+  const folder = registerProject("{ SYNC: process.env.SYNC ?? 'on' }");
+  const momus = (...args: string[]) => inShell(folder, {}, ...args);
+  writeFileSync(join(folder, 'c.yaml'), 'systems: [./store.mjs]\nnemeses: [none]\nseeds: 2\n');
+  const campaign = ['campaign', 'c.yaml', '--no-report', '--threads', '1'];
+  writeFileSync(join(folder, 'checksums.mjs'), "export const problem = 'wrong checksum';");
+  expect([(await momus(...TEST)).code, (await momus(...campaign)).code]).toEqual([1, 1]);
+  writeFileSync(join(folder, 'checksums.mjs'), 'export const problem = null;');
+  expect([(await momus(...TEST)).code, (await momus(...campaign)).code]).toEqual([0, 0]);
+  const validityOf = (run: string) =>
+    JSON.parse(readFileSync(join(folder, '.momus/runs', run, 'verdict.json'), 'utf8')).valid;
+  expect(['store-1', 'store-1-2'].map(validityOf)).toEqual([false, true]);
+  expect((await momus('list', 'findings')).text).toMatch(
+    /campaign c no finding campaign c~1 .*wrong checksum/,
+  );
+  const { text } = await inShell(folder, { SYNC: 'off' }, 'replay', 'store-1', '--runs', '0');
+  expect(text).toMatch(/✓ the same run.* checksums.mjs has changed/);
+});
+
+test('the identity of the code depends on imports, programs and variables, but not on the directory', async () => {
+  const idOf = async (folder: string, variables = {}) => {
+    const input = { system: join(folder, 'store.mjs'), seed: 1, variables };
+    return codeId([resolveSpec(input, await registryWith({ system: input.system }))]);
+  };
+  const folder = registerProject();
+  const ids = [await idOf(folder)];
+  writeFileSync(join(folder, 'notes.txt'), 'unrelated');
+  expect([await idOf(folder), await idOf(registerProject())]).toEqual([ids[0], ids[0]]);
+  for (const file of ['store.mjs', 'config.mjs', 'server.mjs', 'checksums.mjs']) {
+    appendFileSync(join(folder, file), '\n;');
+    ids.push(await idOf(folder));
+  }
+  ids.push(await idOf(folder, { SYNC: 'off' }));
+  expect(new Set(ids).size).toBe(6);
+});
+
+test('the files of a command include its options and what its scripts name', () => {
+  const folder = project({
+    'run.sh': 'exec python3 main.py',
+    'main.py': 'from pkg import log',
+    'store.conf': '',
+    'other.py': '',
+    'store.log': '',
+  });
+  mkdirSync(join(folder, 'pkg'));
+  writeFileSync(join(folder, 'pkg/log.py'), '');
+  const line = `${folder}/run.sh --config=${folder}/store.conf >> ${folder}/store.log`;
+  const files = withNamedFiles(filesNamedBy({ name: 'store', command: ['sh', '-c', line] }));
+  expect(files.map((file) => relative(folder, file))).toEqual([
+    'run.sh',
+    'store.conf',
+    'main.py',
+    'pkg/log.py',
+  ]);
+});
