@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { printable } from '../../histories/text/printable.ts';
 import { InvariantError } from '../core/faults/invariant.ts';
+import { useRecordedCpu } from '../core/runtime/cpu-model.ts';
 import { quoted } from '../core/spec/quoted.ts';
 import { blameOf, describeError, isUserError } from '../run/perform/describe-error.ts';
 import { VERSION } from '../version.ts';
@@ -98,6 +99,8 @@ class Delegated extends Error {}
 /** Runs one command line and returns the exit code. */
 export async function run(line: readonly string[], output: Terminal, delegate?: Delegate): Promise<number> {
   const terminal = guarded(output);
+  // An earlier command of this process may have replayed a run.
+  useRecordedCpu(undefined);
   // The flag may precede any command, as it does in the commands that Momus prints from a container.
   const argv = line[0] === IN_CONTAINER_FLAG ? line.slice(1) : line;
   if (argv.length === 1 && VERSION_FLAGS.includes(argv[0]!)) {

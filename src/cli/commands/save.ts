@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isAimedAtCall } from '../../core/faults/aim.ts';
+import { useRecordedCpu } from '../../core/runtime/cpu-model.ts';
 import { formatRegression } from '../../core/spec/file/format.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
@@ -61,6 +62,7 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   if (runs === undefined) expectSearch();
   const store = new Store(flags.store);
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
+  useRecordedCpu(recorded?.record?.platform?.cpuid);
   const shrunk = recorded && shrunkFileOf(recorded);
   const { resolved, isTrial, past: pastFromFile } = await openSaved(shrunk ?? recorded?.specFile ?? run);
   const known = recorded === undefined || shrunk !== undefined ? pastFromFile : await pastFailureOf(recorded);

@@ -53,6 +53,25 @@ export function emulatesCpu(): boolean {
   return IS_X86 && process.env.MOMUS_CPUID !== 'native' && realFlags().has('cpuid_fault');
 }
 
+/** The shell's `MOMUS_CPUID`, while `useRecordedCpu` has replaced it. */
+let replaced: { readonly value: string | undefined } | undefined;
+
+/**
+ * Turns the emulation off if a stored run had the `native` CPU, for this thread and for the threads and processes that it starts.
+ * Any other value restores the shell's setting.
+ */
+export function useRecordedCpu(cpuid: string | undefined): void {
+  if (cpuid === 'native') {
+    if (!emulatesCpu()) return;
+    replaced = { value: process.env.MOMUS_CPUID };
+    process.env.MOMUS_CPUID = 'native';
+  } else if (replaced !== undefined) {
+    if (replaced.value === undefined) delete process.env.MOMUS_CPUID;
+    else process.env.MOMUS_CPUID = replaced.value;
+    replaced = undefined;
+  }
+}
+
 /** Describes the CPU that traced programs see, for a stored run. A feature of the model is missing if the real CPU lacks it. */
 export function visibleCpu(): string {
   if (!emulatesCpu()) return 'native';

@@ -2,6 +2,7 @@ import { basename, join } from 'node:path';
 import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { useRecordedCpu } from '../../core/runtime/cpu-model.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec } from '../../core/spec/resolve.ts';
 import { allOf } from '../../core/world/happening.ts';
@@ -35,6 +36,7 @@ export async function storedRun(
   const recorded = openRun(folder);
   if (recorded.record === undefined)
     throw new UsageError(`${folder}: the run was cut short, so nothing was checked`);
+  useRecordedCpu(recorded.record.platform?.cpuid);
   const resolved = await resolveStoredSpec(recorded.specFile);
   const release = earlierReleaseOf(recorded);
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);

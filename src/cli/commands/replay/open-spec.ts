@@ -1,4 +1,5 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { useRecordedCpu } from '../../../core/runtime/cpu-model.ts';
 import { readSpecFile } from '../../../core/spec/file/read-spec.ts';
 import type { PastFailure } from '../../../core/spec/past-failure.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
@@ -25,6 +26,7 @@ export interface OpenedRun extends SavedTest {
 /** Opens a run by its id, its directory or a spec file. */
 export async function openRunOrFile(run: string, store: Store): Promise<OpenedRun> {
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
+  useRecordedCpu(recorded?.record?.platform?.cpuid);
   const saved = await openSaved(recorded?.specFile ?? run);
   const recordedBy = recorded ? earlierReleaseOf(recorded) : earlierRelease(saved.past.semantics);
   return { ...saved, recorded, recordedBy };

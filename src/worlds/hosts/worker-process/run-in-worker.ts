@@ -271,6 +271,7 @@ async function idleProcess(timeZone: string): Promise<TestProcess | undefined> {
   for (;;) {
     const process = idle.get(timeZone)?.pop();
     if (process === undefined) return undefined;
+    if (process.cpuid !== globalThis.process.env.MOMUS_CPUID) process.kill();
     if (process.isOver) continue;
     if (process.runs === 0 || trusted?.has(process)) return process;
     // The request fails if the process has just been killed.

@@ -51,6 +51,8 @@ export class TestProcess implements WorkerHandle {
     reject(error: Error): void;
   } | null = null;
   isOver = false;
+  /** The setting that the process has inherited. */
+  readonly cpuid = process.env.MOMUS_CPUID;
   /** The number of requests so far that ran the user's code. */
   runs = 0;
   /** A weighted count of these requests (`wearOf`). */
