@@ -1,6 +1,6 @@
 import { worldName } from '../core/spec/auto-world.ts';
 import type { ResolvedSpec } from '../core/spec/resolve.ts';
-import { shortNemesis, shortParameters, shortWorkload } from '../core/spec/short-form.ts';
+import { shortNemeses, shortParameters, shortWorkload } from '../core/spec/short-form.ts';
 import { counted, grouped } from '../core/text/counts.ts';
 import { formatDuration } from '../core/world/nanos.ts';
 import { sanitizeName, wrap } from './layout.ts';
@@ -16,7 +16,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
     return `${paint.bold(sanitizeName(spec.system))}\n${wrapBetween(details.map(sanitizeName), width)}`;
   }
   const bugs = spec.bugs.length === 0 ? '' : ` with ${spec.bugs.join(' and ')}`;
-  const nemeses = resolved.nemeses.map(shortNemesis).join(', ');
+  const nemeses = resolved.nemeses.length === 0 ? '' : shortNemeses(resolved, ', ');
   const details = [
     ...parameters,
     `workload ${shortWorkload(resolved)}`,

@@ -15,7 +15,7 @@ import type { History } from '../../histories/history.ts';
 import { versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { statUserPath } from '../core/runtime/stat-user-path.ts';
-import { plainSpec } from '../core/spec/file/format.ts';
+import { publicSpec } from '../core/spec/file/format.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
 import type { FailureRate } from '../core/spec/past-failure.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
@@ -166,7 +166,8 @@ export class Store {
   /** Adds lines to the index. */
   note(lines: readonly IndexLine[]): void {
     const text = lines.map(
-      ({ spec, ...rest }) => `${JSON.stringify({ ...rest, spec: plainSpec(spec), ...versionOf('index') })}\n`,
+      ({ spec, ...rest }) =>
+        `${JSON.stringify({ ...rest, spec: publicSpec(spec), ...versionOf('index') })}\n`,
     );
     const file = join(this.folder, 'index.jsonl');
     ensureFile(file);

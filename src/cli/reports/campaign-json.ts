@@ -1,4 +1,4 @@
-import { plainSpec } from '../../core/spec/file/format.ts';
+import { publicSpec } from '../../core/spec/file/format.ts';
 import { blindSpotFields } from '../../report/record/judged.ts';
 import { NATIVE } from '../../search/campaign/general/families.ts';
 import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
@@ -17,7 +17,7 @@ export function printCampaignJson(
   for (const [id, cell] of cells) {
     const { kinds, blindSpots: spots, failedProbes, ...counts } = tally.cells.get(id)!;
     const stoppedSeeds = stopped.all.filter((run) => run.cell === id).map(({ seed }) => seed);
-    const { seed: _, ...spec } = plainSpec(cell.resolved.spec);
+    const { seed: _, ...spec } = publicSpec(cell.resolved.spec);
     const isExpected = asExpected(cell.resolved.spec, tally.cells.get(id)!, planned);
     terminal.out(
       jsonOutput({

@@ -31,6 +31,7 @@ import { describeExcessByzantine, type ResolvedNemesis, resolveNemeses } from '.
 import { validateProcedures } from './resolve-procedures.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
+import { givenTexts, missingSecrets, secretMarks, withSecretParameters } from './secret-parameters.ts';
 import { SpecErrors } from './spec-errors.ts';
 import {
   choicesOf,
@@ -108,10 +109,11 @@ type LocateSetting = (path: DataPath) => string | undefined;
 export function resolveSpec(input: NamedInput, registry: TestRegistry, locate?: LocateSetting): ResolvedSpec;
 export function resolveSpec(input: NamedInput, registry: Registry, locate?: LocateSetting): SystemTest;
 export function resolveSpec(
-  input: NamedInput,
+  given: NamedInput,
   registry: Registry & Partial<TestRegistry>,
   locate: LocateSetting = () => undefined,
 ): ResolvedSpec {
+  const input = withSecretParameters(given);
   const mistakes = new SpecErrors(locate);
   const file = own(registry.functionTests ?? {}, input.system);
   if (file !== undefined) return resolveFunctionTest(input, file, mistakes);
@@ -127,6 +129,8 @@ export function resolveSpec(
 
   const world = resolveWorld(system, input, mistakes);
   const deployed = resolveSystem(system, bugs, input, mistakes);
+  const missing = deployed === undefined ? missingSecrets(input) : undefined;
+  if (missing !== undefined) mistakes.add(['systemParameters'], missing);
   const roles = deployed?.kind === 'servers' ? deployed.deployment.roles : undefined;
   const isTolerant = Object.values(roles ?? {}).some(({ tolerates }) => tolerates);
   const liveness = promisesInTime([
@@ -221,7 +225,17 @@ export function resolveSpec(
   });
   if (!mistakes.none || deployed === undefined || workload === undefined) return mistakes.throwAll();
   const systemParameters = deployed.parameters;
-  const variables = registry.variablesOf?.(input, deployed, nodes) ?? input.variables ?? {};
+  const variables = {
+    ...(registry.variablesOf?.(input, deployed, nodes) ?? input.variables),
+    ...secretMarks({
+      systemParameters: givenTexts(system.parameters, systemParameters),
+      workloadParameters: givenTexts(workload.workload.parameters, workload.workloadOptions.parameters),
+      nemeses: nemeses.map(({ nemesis, parameters }) => ({
+        name: nemesis.name,
+        parameters: givenTexts(nemesis.parameters, parameters),
+      })),
+    }),
+  };
 
   const spec = inStoredOrder({
     system: input.system,

@@ -9,28 +9,37 @@ import { type PlainParameters, plainParameters } from './plain-parameters.ts';
 import { quoted } from './quoted.ts';
 import type { ResolvedNemesis, ResolvedSpec, SystemTest } from './resolve.ts';
 import type { FunctionTest } from './resolve-function-test.ts';
+import { withoutSecrets } from './secret-parameters.ts';
 import { ALL_SETTINGS, flagName, plainValue, type SettingName } from './settings/settings.ts';
 import { type RunSettings, sizesOf, type TestSpec } from './test-spec.ts';
 
 /** Formats a nemesis for the command line, omitting default parameters: `kill:interval=5s`. */
-export function shortNemesis({ nemesis, parameters }: ResolvedNemesis): string {
-  return formatNemesis({
-    name: nemesis.name,
-    parameters: withPlaces(nonDefault(nemesis.parameters, parameters)),
-  });
+export function shortNemesis(nemesis: ResolvedNemesis): string {
+  return formatNemesis(shortSpecOf(nemesis));
 }
 
 /** Formats all nemeses of a test, or returns `none`. */
-export function shortNemeses(test: ResolvedSpec): string {
+export function shortNemeses(test: ResolvedSpec, separator = ','): string {
   if (test.kind === 'function' || test.nemeses.length === 0) return 'none';
-  return test.nemeses.map(shortNemesis).join(',');
+  const { nemeses } = withoutSecrets({
+    nemeses: test.nemeses.map(shortSpecOf),
+    variables: test.spec.variables,
+  });
+  return nemeses.map((nemesis) => formatNemesis(nemesis)).join(separator);
+}
+
+function shortSpecOf({ nemesis, parameters }: ResolvedNemesis): TestSpec['nemeses'][number] {
+  return { name: nemesis.name, parameters: withPlaces(nonDefault(nemesis.parameters, parameters)) };
 }
 
 /** Formats a test's workload like `shortNemesis`. For a function test, returns the test's name. */
 export function shortWorkload(test: ResolvedSpec): string {
   if (test.kind === 'function') return formatNemesis({ name: test.spec.workload, parameters: {} });
   const { workload, workloadOptions } = test;
-  const parameters = nonDefault(workload.parameters, workloadOptions.parameters);
+  const { workloadParameters: parameters } = withoutSecrets({
+    workloadParameters: nonDefault(workload.parameters, workloadOptions.parameters),
+    variables: test.spec.variables,
+  });
   return formatNemesis({ name: workload.name, parameters });
 }
 
@@ -47,9 +56,11 @@ export function shortParameters(test: ResolvedSpec): string[] {
     return Object.entries(test.spec.systemParameters)
       .filter(([name, value]) => value !== test.declared.parameters?.[name])
       .map(([name, value]) => `${name}=${value}`);
-  return Object.entries(nonDefault(test.system.parameters, test.systemParameters)).map(
-    ([name, value]) => `${name}=${formatPlain(value)}`,
-  );
+  const { systemParameters } = withoutSecrets({
+    systemParameters: nonDefault(test.system.parameters, test.systemParameters),
+    variables: test.spec.variables,
+  });
+  return Object.entries(systemParameters).map(([name, value]) => `${name}=${formatPlain(value)}`);
 }
 
 function functionArguments(test: FunctionTest): string[] {

@@ -1,6 +1,6 @@
 import type { Validity } from '../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../checkers/fail-fast.ts';
-import { plainSpec } from '../../core/spec/file/format.ts';
+import { publicSpec } from '../../core/spec/file/format.ts';
 import type { Inevitability } from '../../core/spec/inevitability.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
@@ -100,6 +100,6 @@ export function recordOf(facts: Known, judged: Judged, place: Place): RunRecord 
     ...(facts.programs && { programs: facts.programs }),
     ...(fingerprint === undefined ? {} : { fingerprint }),
     ...(versions && { versions }),
-    spec: plainSpec(spec),
+    spec: publicSpec(spec),
   };
 }

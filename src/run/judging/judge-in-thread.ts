@@ -7,7 +7,7 @@ import { MAX_CHECKER_CPU_TIME } from '../../core/watchdog/hang-detector.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { runInThread, withoutVerdict } from '../pool/run-in-thread.ts';
 import { isPath } from '../user-files/user-module.ts';
-import { checkersOf, judge, outcomeOf, type UnjudgedRun } from './judge.ts';
+import { checkersOf, judge, outcomeOf, realHistoryOf, type UnjudgedRun } from './judge.ts';
 import type { JudgeMessage, JudgeTask } from './judge-task.ts';
 import { hasHeapForQuickBudget, isShortSearch, QUICK_BUDGET } from './quick-budget.ts';
 
@@ -28,7 +28,7 @@ export async function judgeInThread(
 ): Promise<Outcome> {
   // A function test's checkers have already run in its own process, and the remaining ones need very little memory.
   if (resolved.kind === 'function') return judge(resolved, performed);
-  const { columns, length } = performed.history;
+  const { columns, length } = realHistoryOf(performed);
   const checkers = checkersOf(resolved);
   const verdicts = [...known];
   while (verdicts.length < checkers.length) {
@@ -48,7 +48,7 @@ export async function judgeInThread(
 
 /** Like `judgeInThread`, but starts no thread if a small history can be judged safely in this one. */
 export function judgeSafely(resolved: ResolvedSpec, performed: UnjudgedRun): Promise<Outcome> {
-  const known = resolved.kind === 'system' ? quickVerdicts(resolved, performed.history) : [];
+  const known = resolved.kind === 'system' ? quickVerdicts(resolved, realHistoryOf(performed)) : [];
   return judgeInThread(resolved, performed, known);
 }
 

@@ -105,7 +105,7 @@ export interface UnjudgedRun {
 /** Judges a run by its checkers, in this thread. */
 export function judge(resolved: ResolvedSpec, performed: UnjudgedRun): Outcome {
   if (resolved.kind === 'function') return judgeFunctionTest(resolved.spec, performed);
-  const verdicts = runCheckers(checkersOf(resolved), performed.history, { budget: DEFAULT_BUDGET });
+  const verdicts = runCheckers(checkersOf(resolved), realHistoryOf(performed), { budget: DEFAULT_BUDGET });
   return outcomeOf(resolved, performed, verdicts);
 }
 
@@ -159,7 +159,13 @@ const CUT_SHORT =
   'this failure ended the run before its final reads and integrity checks were complete, so lost data may have gone unnoticed';
 
 /** Combines the checkers' verdicts and the run's metadata into its outcome. */
-export function outcomeOf(
+export function outcomeOf(resolved: SystemTest, performed: UnjudgedRun, judged: readonly Verdict[]): Outcome {
+  const { redaction } = performed;
+  const outcome = realOutcomeOf(resolved, redaction?.original ?? performed, judged);
+  return redaction?.redactOutcome(outcome) ?? outcome;
+}
+
+function realOutcomeOf(
   resolved: SystemTest,
   { history, counts, endedBy, images, ledger = [], cluster, hints, files, variables }: UnjudgedRun,
   judged: readonly Verdict[],
@@ -254,5 +260,10 @@ function availabilityChecker({ workload, workloadOptions }: SystemTest): Checker
 
 /** Returns a run's fingerprint without judging the run. Redaction does not change it. */
 export function fingerprintOf(performed: UnjudgedRun): string {
-  return fingerprint((performed.redaction?.original ?? performed).history);
+  return fingerprint(realHistoryOf(performed));
+}
+
+/** Returns the history with its secrets, which must not be stored or shown. */
+export function realHistoryOf(performed: UnjudgedRun): History {
+  return (performed.redaction?.original ?? performed).history;
 }

@@ -11,6 +11,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { checked } from '../../core/faults/invariant.ts';
 import { limitOptimizerForTracing } from '../../core/runtime/optimizer.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
+import { missingSecrets } from '../../core/spec/secret-parameters.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Variation } from '../../core/spec/variation.ts';
 import { SECOND } from '../../core/world/nanos.ts';
@@ -25,6 +26,7 @@ import { ClientProblems } from '../judging/client-problems.ts';
 import { checkersOf, type UnjudgedRun } from '../judging/judge.ts';
 import { sabotageOf } from '../mutants/sabotage-of.ts';
 import { sabotagedWorld } from '../mutants/sabotaged-world.ts';
+import { performRedacted } from '../secrets/redacted-run.ts';
 import { Boot, bootSeedOf } from '../snapshots/boot.ts';
 import { withFallbacks } from '../snapshots/fallbacks.ts';
 import { registryWith } from '../user-files/registry-with.ts';
@@ -82,6 +84,14 @@ function asserting(resolved: ResolvedSpec, perform: () => Promise<UnjudgedRun>):
 
 async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListeners): Promise<UnjudgedRun> {
   if (resolved.kind === 'function') return performFunctionTest(resolved, listeners);
+  const missing = missingSecrets(resolved.spec);
+  if (missing !== undefined) throw new UsageError(missing);
+  return performRedacted(resolved.spec, listeners, (spec, redacting) =>
+    performSystemTest({ ...resolved, spec }, redacting),
+  );
+}
+
+async function performSystemTest(resolved: SystemTest, listeners: PerformListeners): Promise<UnjudgedRun> {
   const run = await performOnce(resolved, listeners, {});
   if (await isRejected(resolved, run, listeners)) throw new StartError(run.startError);
   if (run.questions === undefined || !isSimulated(resolved.spec.world) || listeners.halt) return run;

@@ -1,4 +1,4 @@
-// The boundary for secrets. A function test runs and is judged on its real data. Everything that passes through this module is redacted,
+// The boundary for secrets. A test runs and is judged on its real data. Everything that passes through this module is redacted,
 // so the store, the reports and the terminal need no redaction of their own.
 
 import { dirname, isAbsolute, resolve } from 'node:path';
@@ -11,65 +11,96 @@ import { envFilesUnder, recordedEnvFiles, secretsInFile } from '../../core/secre
 import { isDistinctive } from '../../core/secrets/patterns.ts';
 import { Redactor, type Secrets, withSecrets } from '../../core/secrets/redactor.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
+import { secretParameters } from '../../core/spec/secret-parameters.ts';
 import { isSecret, NOT_STORED } from '../../core/spec/secrets.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
+import { modulesOf } from '../user-files/user-module.ts';
+import { redactLogs } from './redact-logs.ts';
 
-/** The depth to which the values of a failed assertion are searched for secrets. */
+/** The depth to which the values of a failed assertion and the causes of an error are searched for secrets. */
 const MAX_DEPTH = 10;
 
-/** Performs a run of a function test, and redacts its events, its result and its error. `perform` gets the spec with its secrets restored. */
-export async function performRedacted<Listeners extends WorkerListeners>(
+/** The result of a function test or of a system test. */
+type Performed = Pick<TestResult, 'history' | 'thrown' | 'variables' | 'redaction'>;
+
+/**
+ * Performs a run, and redacts its events, its result, its error and the logs in `folder`. `perform` gets the spec with its secrets
+ * restored. A system test without secrets is left as it is.
+ */
+export async function performRedacted<
+  Listeners extends WorkerListeners & { readonly folder?: string | null | undefined },
+  Result extends Performed,
+>(
   spec: TestSpec,
   listeners: Listeners,
-  perform: (spec: TestSpec, listeners: Listeners) => Promise<TestResult>,
-): Promise<TestResult> {
-  const { onEvent, onHappening } = listeners;
+  perform: (spec: TestSpec, listeners: Listeners) => Promise<Result>,
+): Promise<Result> {
+  const { onEvent, onHappening, folder } = listeners;
+  const known = secretsOf(spec);
   let reported: Secrets = {};
-  const live = new Redactor(secretsOf(spec));
+  let isNeeded = isFunctionTest(spec) || !isEmpty(known);
+  const live = new Redactor(known);
   // A trace has more headers than the history, so its numbers would contradict the history's.
-  const trace = onHappening && new Redactor(secretsOf(spec), { numbersCredentials: false });
+  const trace = onHappening && new Redactor(known, { numbersCredentials: false });
+  const onSecrets = (secrets: Secrets): void => {
+    reported = withSecrets(reported, Object.entries(secrets));
+    isNeeded ||= !isEmpty(secrets);
+    live.add(secrets);
+    trace?.add(secrets);
+  };
   const redacting: WorkerListeners = {
-    onSecrets(secrets) {
-      reported = withSecrets(reported, Object.entries(secrets));
-      live.add(secrets);
-      trace?.add(secrets);
-    },
-    onEvent: onEvent && ((event) => onEvent(live.redact(event))),
-    onHappening: trace && ((happening) => onHappening(trace.redact(happening))),
+    onSecrets,
+    onEvent: onEvent && ((event) => onEvent(isNeeded ? live.redact(event) : event)),
+    onHappening: trace && ((happening) => onHappening(isNeeded ? trace.redact(happening) : happening)),
   };
   try {
-    const result = await perform(live.restore(spec), { ...listeners, ...redacting });
-    const redactor = new Redactor(secretsOf(spec, result.variables));
+    const result = await perform(isNeeded ? live.restore(spec) : spec, { ...listeners, ...redacting });
+    const used = result.variables === undefined ? known : secretsOf(spec, result.variables);
+    const redactor = new Redactor(used);
     redactor.add(reported);
-    return redactResult(result, redactor);
+    onSecrets(used);
+    return isNeeded ? redactResult(result, redactor) : result;
   } catch (error) {
-    throw redactError(error, live);
+    throw isNeeded ? redactError(error, live) : error;
+  } finally {
+    if (isNeeded && folder) redactLogs(folder, live, withSecrets(known, Object.entries(reported)));
   }
 }
 
+/** Returns a redactor for the secrets of a spec, or undefined if it has none. */
+export function redactorFor(spec: TestSpec): Redactor | undefined {
+  const secrets = secretsOf(spec);
+  return isEmpty(secrets) ? undefined : new Redactor(secrets);
+}
+
+function isEmpty(secrets: Secrets): boolean {
+  return Object.keys(secrets).length === 0;
+}
+
 /** The secrets that a run of this spec may have seen. `used` are the variables that it has read. */
-export function secretsOf(
-  { system, world, variables = {} }: TestSpec,
-  used: TestSpec['variables'] = {},
-): Secrets {
+export function secretsOf(spec: TestSpec, used: TestSpec['variables'] = {}): Secrets {
+  const { system, world, variables = {} } = spec;
+  // In real time the user's code sees the whole shell, and its reads are not observed.
+  const seesShell = !isSimulated(world) && (isFunctionTest(spec) || modulesOf(spec).length > 0);
+  if (!seesShell && Object.keys({ ...variables, ...used }).length === 0) return {};
   const given = Object.entries(variables).filter(([, value]) => value !== NOT_STORED);
   const secrets: Record<string, string> = {};
   for (const [name, value] of [...Object.entries(process.env), ...given]) {
     if (typeof value !== 'string') continue;
-    // In real time a test sees the whole shell, and its reads are not observed.
-    const isVisible =
-      !isSimulated(world) && isSecret(name, value) && isDistinctive(value) && !isAbsolute(value);
-    if (isVisible || variables[name] === NOT_STORED || used[name] === NOT_STORED) secrets[name] = value;
+    const isVisible = seesShell && isSecret(name, value) && isDistinctive(value) && !isAbsolute(value);
+    const isGiven = variables[name] === value && isSecret(name, value);
+    if (isVisible || isGiven || variables[name] === NOT_STORED || used[name] === NOT_STORED)
+      secrets[name] = value;
   }
-  const files = isSimulated(world)
-    ? recordedEnvFiles({ ...variables, ...used }, system)
-    : envFilesUnder(projectRootOf(dirname(resolve(system))));
-  return withSecrets(secrets, files.flatMap(secretsInFile));
+  const files = seesShell
+    ? envFilesUnder(projectRootOf(dirname(resolve(system))))
+    : recordedEnvFiles({ ...variables, ...used }, system);
+  return withSecrets({ ...secrets, ...secretParameters(spec) }, files.flatMap(secretsInFile));
 }
 
-export function redactResult(original: TestResult, redactor: Redactor): TestResult {
+export function redactResult<Result extends Performed>(original: Result, redactor: Redactor): Result {
   const history = redactor.redactHistory(original.history);
   const redactJudged = (outcome: Outcome): Outcome => ({
     ...redactOutcome(outcome, redactor),
@@ -79,7 +110,7 @@ export function redactResult(original: TestResult, redactor: Redactor): TestResu
     ...redactFields(original, redactor),
     history,
     ...(original.thrown && { thrown: redactThrown(original.thrown, redactor) }),
-    redaction: { original, redactOutcome: redactJudged },
+    redaction: { original: original as Performed as TestResult, redactOutcome: redactJudged },
   };
 }
 
@@ -104,8 +135,9 @@ function redactThrown({ actual, expected, ...texts }: ThrownInside, redactor: Re
 }
 
 /** Redacts an error in place, so that it keeps its class. */
-export function redactError(error: unknown, redactor: Redactor): unknown {
-  if (!(error instanceof Error)) return error;
+export function redactError(error: unknown, redactor: Redactor, depth = MAX_DEPTH): unknown {
+  if (!(error instanceof Error) || depth === 0) return error;
+  redactError(error.cause, redactor, depth - 1);
   for (const [field, value] of Object.entries({ message: error.message, stack: error.stack }))
     Reflect.set(error, field, redactor.redact(value));
   return error;
@@ -128,7 +160,7 @@ const SKIPPED = [
 /** Fields from which the specs of later runs are built. */
 const REVERSIBLE = ['faults', 'crash', 'sites', 'moments'];
 
-function redactFields<T extends TestResult | Outcome>(record: T, redactor: Redactor): T {
+function redactFields<T extends Performed | Outcome>(record: T, redactor: Redactor): T {
   const redacted = Object.entries(record)
     .filter(([field]) => !SKIPPED.includes(field))
     .map(([field, value]) =>

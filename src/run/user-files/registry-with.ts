@@ -1,5 +1,6 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Registry, TestRegistry } from '../../core/spec/registry.ts';
+import { missingSecrets } from '../../core/spec/secret-parameters.ts';
 import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { registry } from '../registry.ts';
@@ -33,7 +34,12 @@ async function registryWithSystem(named: Named): Promise<TestRegistry> {
   const tests = await declaredTests(system, selection);
   if (tests !== undefined) return { ...BUILT_IN, functionTests: { [system]: tests } };
   guardThread();
-  const exported = (await exportedBy(system)) as UserSystem;
+  const exported = (await exportedBy(system).catch((error) => {
+    const missing = missingSecrets({ variables: named.variables });
+    throw missing === undefined
+      ? error
+      : new UsageError([...error.message.split('\n'), missing], { cause: error });
+  })) as UserSystem;
   let complete = validatedSystems.get(exported);
   if (complete === undefined) {
     validateSystem(exported, registry, (path) => placeInSystem(system, path));

@@ -2,6 +2,7 @@ import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
 import type { Campaign, Cell, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
+import { supplySecrets } from '../../core/spec/secret-parameters.ts';
 import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
@@ -80,6 +81,7 @@ export class CampaignResults {
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
     this.scheduler = new Scheduler(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
+    supplySecrets(campaign.cells.map(({ resolved }) => resolved.spec));
     this.build = buildIdWith(campaign.cells.map(({ resolved }) => resolved));
     this.folder = new CampaignFolder(store.folder, campaign.name);
     this.folder.open();

@@ -9,6 +9,7 @@ import { triggerIn } from '../../../checkers/serial/trigger.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { withoutSecrets } from '../../core/spec/secret-parameters.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { ownSettings } from '../../core/world/server-parameters.ts';
 import type { Weakness } from '../../core/world/system.ts';
@@ -72,7 +73,8 @@ export function causesOf(
   history: History,
   neededFiles?: readonly string[],
 ): Cause[] {
-  const subject = subjectOf(test);
+  // IDs are hashed from the real parameters, as in earlier releases.
+  const subject = subjectWith(test, test.spec);
   const weaknesses = weaknessesOf(test, outcome.spec);
   const symptoms = symptomsOf(outcome);
   const sourceLine = sourceReader(dirname(outcome.spec.system), Object.keys(outcome.files ?? {}));
@@ -91,7 +93,7 @@ export function causesOf(
     const trigger = triggerIn(outcome.verdicts)?.needs;
     const { kind, summary } = variants[0]!;
     const cause = {
-      subject,
+      subject: subjectOf(test),
       symptom: key,
       kind,
       summary,
@@ -240,8 +242,12 @@ export function systemOf({ system, bugs = [], written, workload }: TestSpec): st
  * in a strong configuration. Omits the version and the use of roles, so that findings survive a change of either.
  */
 export function subjectOf(test: ResolvedSpec): string {
+  return subjectWith(test, withoutSecrets(test.spec));
+}
+
+function subjectWith(test: ResolvedSpec, spec: TestSpec): string {
   if (test.kind !== 'system') return systemOf(test.spec);
-  const { system, spec, systemParameters } = test;
+  const { system, systemParameters } = test;
   const changed = Object.keys(spec.systemParameters)
     .filter((name) => !['version', 'reference-version', 'settings'].includes(name))
     .filter((name) => !system.parameters[name]?.enablesRoles)
@@ -249,7 +255,7 @@ export function subjectOf(test: ResolvedSpec): string {
     .map((name) => `${name}=${spec.systemParameters[name]}`);
   // Ignore the settings of the system's variants, which only make the search more effective.
   const tuning = (system.variants ?? []).flatMap(ownSettings).map((pair) => pair.join('='));
-  const settings = ownSettings(systemParameters).map((pair) => pair.join('='));
+  const settings = ownSettings(spec.systemParameters).map((pair) => pair.join('='));
   const nonDefault = [...changed, ...settings.filter((setting) => !tuning.includes(setting))].sort();
   return nonDefault.length === 0 ? systemOf(spec) : `${systemOf(spec)} (${nonDefault.join(', ')})`;
 }

@@ -9,6 +9,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { type ResolvedSpec, resolveSpec, withStrictMode } from '../../core/spec/resolve.ts';
 import type { specSchema } from '../../core/spec/schema.ts';
+import { supplySecrets } from '../../core/spec/secret-parameters.ts';
 import { testArguments } from '../../core/spec/short-form.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -138,6 +139,7 @@ async function resolved(spec: SimulationSpec | string, seed: Seed): Promise<Reso
 }
 
 function simulated(resolved: ResolvedSpec): ResolvedSpec {
+  supplySecrets([resolved.spec]);
   const { world, system } = resolved.spec;
   if (world !== 'sim') throw new UsageError(`${system}: the ${world} world is not simulated; use momus test`);
   return resolved;

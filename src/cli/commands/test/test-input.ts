@@ -3,6 +3,7 @@ import { mergeAccept } from '../../../core/spec/accept.ts';
 import { autoWorld, chosenWorld } from '../../../core/spec/auto-world.ts';
 import { readSpecFile, readSpecFlags } from '../../../core/spec/file/read-spec.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
+import { supplySecrets } from '../../../core/spec/secret-parameters.ts';
 import type { Setting } from '../../../core/spec/settings/setting.ts';
 import { ALL_SETTINGS, flagName, SETTINGS } from '../../../core/spec/settings/settings.ts';
 import { own } from '../../../core/world/own.ts';
@@ -44,7 +45,7 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
   const namedSystem = own(registry.systems, input.system);
   const needsVirtualTime = flags.explore || flags.mutate || flags.verifyDeterminism || hasCrashPoints;
   const isWorldOpen = namedSystem !== undefined && chosenWorld(input.world) === undefined;
-  return resolveSpec(
+  const resolved = resolveSpec(
     {
       ...input,
       ...(isWorldOpen && needsVirtualTime && { world: autoWorld(namedSystem, input, true) }),
@@ -57,6 +58,8 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
     // Errors in flags need no file location, because their messages name the flag.
     (path) => (String(path[0]) in fromFlags ? undefined : file?.locate(path)),
   );
+  supplySecrets([resolved.spec]);
+  return resolved;
 }
 
 /** A mode that has no findings would pass without writing its reports, and `--bail` would stop at a known finding. */

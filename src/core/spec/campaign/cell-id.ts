@@ -1,18 +1,21 @@
 import { createHash } from 'node:crypto';
-import { plainSpec } from '../file/format.ts';
+import { plainSpec, publicSpec } from '../file/format.ts';
 import type { Cell } from './campaign.ts';
 
 type Test = Pick<Cell, 'resolved' | 'explored'>;
 
-/** Returns a test's spec as plain data, without the seed. */
-export function plainCell({ resolved, explored }: Test): Readonly<Record<string, unknown>> {
-  const { seed: _, ...spec } = plainSpec(resolved.spec);
+/** Returns a test's spec as plain data, without the seed and without secrets. */
+export function plainCell(
+  { resolved, explored }: Test,
+  format = publicSpec,
+): Readonly<Record<string, unknown>> {
+  const { seed: _, ...spec } = format(resolved.spec);
   return explored ? { explored, ...spec } : spec;
 }
 
 /** Returns a short ID for a test, ignoring its seed. Equal tests get equal IDs in every process and on every machine. */
 export function cellId(test: Test): string {
   // Cells keep their IDs across releases. This is safe because runs from a different build are never resumed.
-  const { semantics: _, ...cell } = plainCell(test);
+  const { semantics: _, ...cell } = plainCell(test, plainSpec);
   return createHash('sha256').update(JSON.stringify(cell)).digest('hex').slice(0, 10);
 }

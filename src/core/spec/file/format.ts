@@ -7,9 +7,15 @@ import { AUTO } from '../../world/world.ts';
 import { isAuto } from '../auto-world.ts';
 import type { PastFailure } from '../past-failure.ts';
 import type { Script, ScriptedFault } from '../script.ts';
+import { withoutSecrets } from '../secret-parameters.ts';
 import { plainValue } from '../settings/settings.ts';
 import { choicesOf, isFunctionTest, type TestSpec } from '../test-spec.ts';
 import { withPortablePaths } from './project-paths.ts';
+
+/** Like `plainSpec`, without secrets. Use it for everything that is stored or printed. */
+export function publicSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
+  return plainSpec(withoutSecrets(spec));
+}
 
 /** Converts a spec to the form that a user would write, with units on durations. */
 export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
@@ -89,7 +95,7 @@ export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }
   const { anomalies, semantics, ...recorded } = past;
   const anomalyField = anomalies.length === 0 ? {} : { anomalies };
   const plain = stringify({ ...storedForm(spec, semantics), ...anomalyField }, YAML_OPTIONS);
-  return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}${recordedBlock(recorded)}`;
+  return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}${recordedBlock(recorded, spec)}`;
 }
 
 /** Like `formatSpec`, for a file that people review: it begins with what fails, and has one line for each operation and fault. */
@@ -103,7 +109,7 @@ export function formatRegression(
   const comment = lines.slice(0, MAX_COMMENT_LINES).map((line) => `# ${line}\n`);
   const { script, ...settings } = storedForm(spec, semantics);
   const plain = compactYaml({ ...(anomalies.length > 0 && { anomalies }), ...settings, script });
-  return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${comment.join('')}${plain}${recordedBlock(recorded)}`;
+  return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${comment.join('')}${plain}${recordedBlock(recorded, spec)}`;
 }
 
 const MAX_COMMENT_LINES = 5;
@@ -112,7 +118,7 @@ const YAML_OPTIONS = { lineWidth: 0, aliasDuplicateObjects: false };
 function storedForm(spec: TestSpec, semantics = spec.semantics): Record<string, unknown> {
   // Only the YAML form says `world: auto`. JSON output keeps `world: sim`, because other programs parse it.
   const auto = isAuto(spec) && { world: AUTO, traced: spec.traced };
-  return { ...plainSpec(withPortablePaths(spec)), ...auto, semantics };
+  return { ...plainSpec(withPortablePaths(withoutSecrets(spec))), ...auto, semantics };
 }
 
 /** Formats data with one line for each item of a list, since there may be hundreds. */
@@ -150,18 +156,15 @@ function normalize(text: string): string {
 }
 
 /** Formats the block of recorded details, or nothing if there are none. */
-function recordedBlock({
-  rate,
-  cost,
-  recipe,
-  script,
-  faults,
-  ...others
-}: Omit<PastFailure, 'anomalies' | 'semantics'>): string {
+function recordedBlock(
+  { rate, cost, recipe, script, faults, ...others }: Omit<PastFailure, 'anomalies' | 'semantics'>,
+  { variables }: TestSpec,
+): string {
+  const { variables: _, ...publicRecipe } = withoutSecrets({ ...recipe, variables });
   const recorded = {
     ...rate,
     cost: cost && formatNanos(cost),
-    recipe: recipe && plainSettings(withPortablePaths(recipe)),
+    recipe: recipe && plainSettings(withPortablePaths(publicRecipe)),
     script: script && { ...script, cost: formatNanos(script.cost) },
     ...others,
     faults: faults?.map(formatFaultTimes),

@@ -1,5 +1,6 @@
 import type { BlindSpotName } from '../../../../checkers/glossary/blind-spots.ts';
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
+import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { type Card, cardNamed } from './deck.ts';
 import { surveyedIn } from './survey.ts';
@@ -47,8 +48,8 @@ export function faultGap(card: Card): Gap {
 
 /** The gaps for the cells without a run. A variant is named only if another variant of its workload has run. */
 export function workloadGaps(waiting: readonly TestSpec[], tested: readonly TestSpec[]): Gap[] {
-  const gaps = waiting.map(({ workload, systemParameters }): Gap => {
-    const sibling = tested.find((spec) => spec.workload === workload)?.systemParameters;
+  const gaps = waiting.map(withoutSecrets).map(({ workload, systemParameters }): Gap => {
+    const sibling = tested.map(withoutSecrets).find((spec) => spec.workload === workload)?.systemParameters;
     const variant = Object.entries(systemParameters)
       .filter(([name, value]) => sibling !== undefined && sibling[name] !== value)
       .map(([name, value]) => (name === 'settings' ? value : `${name}=${value}`));

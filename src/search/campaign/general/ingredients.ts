@@ -1,6 +1,8 @@
 // An ingredient is a part of a run that a later draw can leave out, such as `fault kill` or `setting snapshot-count=10`.
+
 import type { FaultKind } from '../../../core/faults/fault.ts';
 import type { ResolvedNemesis, SystemTest } from '../../../core/spec/resolve.ts';
+import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { faultName, operationIn } from '../../findings/fault-names.ts';
 
@@ -33,7 +35,8 @@ export function isNarrow(name: string): boolean {
 /** The ingredients of a test that was drawn from `cell`. */
 export function ingredientsOf(test: SystemTest, cell: SystemTest, families: readonly string[]): string[] {
   const { spec, system, workload, nemeses, operations } = test;
-  const values = { ...spec.systemParameters, ...Object.fromEntries(ownSettings(spec.systemParameters)) };
+  const { systemParameters } = withoutSecrets(spec);
+  const values = { ...systemParameters, ...Object.fromEntries(ownSettings(systemParameters)) };
   const fixed = ownSettings(cell.spec.systemParameters).map(([name]) => name);
   const varied = [
     ...Object.keys(system.tunables ?? {}).filter((name) => !fixed.includes(name)),

@@ -1,4 +1,5 @@
 import type { ApiRequest, Maintenance, Verification } from '../../../../histories/compared-operations.ts';
+import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
 import { symptomOf } from './judge-native.ts';
@@ -58,7 +59,9 @@ function textOf({ test: { spec }, deployment, steps }: NativeRun): string {
     const { after } = (value ?? {}) as Verification;
     return `# ${after === undefined ? 'compare the contents of all nodes' : RECOVERIES[after]}`;
   };
-  const parameters = Object.entries(spec.systemParameters).filter(([, value]) => value !== '');
+  const parameters = Object.entries(withoutSecrets(spec).systemParameters).filter(
+    ([, value]) => value !== '',
+  );
   const header = [
     `# ${spec.system} on ${spec.nodes} node${spec.nodes === 1 ? '' : `s; the client is connected to ${steps[0]?.node}`}`,
     ...parameters.map(([name, value]) => `# ${name}: ${value}`),

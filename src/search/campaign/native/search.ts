@@ -9,6 +9,7 @@ import { COMPARE } from '../../../core/world/server-api.ts';
 import { summarizeFindings } from '../../../report/record/judged.ts';
 import type { RunOne } from '../../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../../run/pool/run-task.ts';
+import { redactorFor } from '../../../run/secrets/redacted-run.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import type { SearchResult } from '../../search.ts';
 import { nativeVerdicts } from './judge-native.ts';
@@ -57,7 +58,7 @@ export class NativeSearch {
     const end = await sandbox.perform({ ...request, shrinkTime });
     this.idle.push(sandbox);
     if (end.how === 'unavailable') {
-      this.unavailable.set(key, end.reason);
+      this.unavailable.set(key, redactorFor(spec)?.redact(end.reason) ?? end.reason);
       return this.perform(request, timeLeft, run);
     }
     if (end.result === undefined) return { state: 'stopped', seed: spec.seed, run: undefined };
@@ -91,7 +92,9 @@ async function handOver(
     all.flatMap(({ valid, anomalies }) =>
       valid === false ? anomalies.map(({ kind }) => familyOf(kind)) : [],
     );
-  const logs = { [REQUESTS_LOG]: failure.text };
+  const redactor = redactorFor(test.spec);
+  const redact = <T>(data: T): T => redactor?.redact(data) ?? data;
+  const logs = redact({ [REQUESTS_LOG]: failure.text });
   let reason = 'the campaign ended first';
   let other: JudgedRun | undefined;
   for (const [i, factor] of ATTEMPTS.entries()) {
@@ -110,12 +113,12 @@ async function handOver(
   }
   if (failure.doubt !== undefined)
     return passOf(batchSpec, { ...batch, doubts: [...batch.doubts, failure.doubt] });
-  const history = historyOf(failure.events);
+  const history = historyOf(redact(failure.events));
   const note = `this history is from a native run, and was not reproduced in virtual time, because ${reason}; logs/${REQUESTS_LOG} has its requests`;
   const outcome: Outcome = {
     spec: { ...test.spec, seed: batchSpec.seed },
     valid: false,
-    verdicts: [...verdicts, { ...verdictOf('native'), notes: [note] }],
+    verdicts: [...redact(verdicts), { ...verdictOf('native'), notes: [note] }],
     beyond: [],
     fingerprint: fingerprint(history),
     counts: { operations: failure.commands.length },
@@ -123,7 +126,7 @@ async function handOver(
   return {
     ...resultOf(outcome),
     history: encodeHistory(history),
-    logs: { ...failure.logs, ...logs },
+    logs: { ...redact(failure.logs), ...logs },
     native: { counts: batch.counts, notReproduced: reason },
     ...(other && { further: [other] }),
   };

@@ -1,0 +1,41 @@
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { removeFile } from '../../core/runtime/remove.ts';
+import { MIN_LENGTH } from '../../core/secrets/patterns.ts';
+import type { Redactor, Secrets } from '../../core/secrets/redactor.ts';
+
+/** Logs are redacted in parts of about this many bytes, since the length of a string is limited. */
+const PART_BYTES = 2 ** 24;
+
+/** Redacts the files that the servers of a finished run have written to its directory. */
+export function redactLogs(folder: string, redactor: Redactor, secrets: Secrets): void {
+  const logs = join(folder, 'logs');
+  for (const entry of existsSync(logs) ? readdirSync(logs, { recursive: true, withFileTypes: true }) : [])
+    if (entry.isFile()) rewrite(join(entry.parentPath, entry.name), (text) => redactor.redact(text));
+  // A capture records the length of each packet, so a secret is overwritten in place.
+  const values = Object.values(secrets)
+    .filter((value) => value.length >= MIN_LENGTH)
+    .map((value) => Buffer.from(value).toString('latin1'));
+  const capture = join(folder, 'packets.pcap');
+  if (existsSync(capture))
+    rewrite(capture, (text) =>
+      values.reduce((rest, value) => rest.replaceAll(value, '*'.repeat(value.length)), text),
+    );
+}
+
+/** Removes the file if it cannot be rewritten, as on a full disk. */
+function rewrite(file: string, redact: (text: string) => string): void {
+  try {
+    const bytes = readFileSync(file);
+    const parts: Buffer[] = [];
+    for (let start = 0; start < bytes.length; ) {
+      const end = bytes.indexOf('\n', start + PART_BYTES) + 1 || bytes.length;
+      parts.push(Buffer.from(redact(bytes.toString('latin1', start, end)), 'latin1'));
+      start = end;
+    }
+    const redacted = Buffer.concat(parts);
+    if (!redacted.equals(bytes)) writeFileSync(file, redacted);
+  } catch {
+    removeFile(file);
+  }
+}
