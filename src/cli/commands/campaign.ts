@@ -87,7 +87,7 @@ export async function campaign(
   const knownFindings = knownFindingsOf(flags, planned);
   const store = new Store(flags.store);
   store.prepare();
-  const executor = await executorOf(flags, planned);
+  const executor = await executorOf(flags, planned, terminal);
   const run = new CampaignRun(planned, store, flags.fresh ?? false, knownFindings);
   if (!flags.json) terminal.out(`${wrap(intro(run, executor), terminal.width)}\n`);
   for (const variant of planned.omitted ?? []) terminal.err(`not testing ${variant}`);
@@ -180,7 +180,11 @@ async function extensionOf(system: string, flags: CampaignFlags): Promise<Extens
 }
 
 /** Creates the executor for the runs: local threads, or the workers of a queue. */
-async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Campaign): Promise<Executor> {
+async function executorOf(
+  { queue, threads }: CampaignFlags,
+  { name, cells }: Campaign,
+  { err, paintErr }: Terminal,
+): Promise<Executor> {
   if (queue === undefined) {
     const specs = cells.map(({ resolved }) => resolved.spec);
     return localExecutor(poolFor(specs, threads));
@@ -189,7 +193,7 @@ async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Ca
     throw new UsageError(
       '--threads: cannot be combined with --queue; pass --threads to each momus worker instead',
     );
-  return queueExecutor(queue, name);
+  return queueExecutor(queue, name, (reason) => err(paintErr.yellow(reason)));
 }
 
 async function readCampaign(file: string | undefined, flags: CampaignFlags): Promise<Campaign> {

@@ -136,6 +136,8 @@ export interface Executor {
   perform(chunk: Chunk, onStopped?: (run: StoppedRun) => void): Promise<readonly RunReport[]>;
   /** The longest CPU time for which an active run has made no progress, in ms. Absent if the executor cannot know that. */
   longestStall?(): number;
+  /** Whether nothing can perform a chunk now. */
+  lacksWorkers?(): boolean;
   /** The progress of the active runs, if they run in this process. */
   activeRuns?(): RunProgress[];
   /** The driver of the searches, if they run in this process. */

@@ -1,3 +1,4 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
 import type { DrawnTest, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
 import { nodesToUpgrade } from '../../run/judging/versions.ts';
@@ -106,6 +107,11 @@ export class CampaignRun extends CampaignResults {
           timer = setInterval(() => {
             this.mayStopFirstRun ||=
               (executor.driver?.trials.done ?? 0) > 0 || (executor.longestStall?.() ?? 0) >= FIRST_RUN_STALL;
+            if (this.tally.total.runs === 0 && this.elapsed >= this.limit && executor.lacksWorkers?.())
+              void this.fail(
+                new UsageError(`--queue: no worker joined within the budget (${executor.where})`),
+                executor,
+              );
             if (this.isOverdue) dispatch();
           }, TIME_CHECK_INTERVAL);
         dispatch();

@@ -72,16 +72,29 @@ test('a worker runs built-in systems, and files of its folder wherever links lea
   writeFileSync(join(folder, 'mine.mjs'), '');
   writeFileSync(outside, '');
   symlinkSync(outside, join(folder, 'link.mjs'));
-  const builtIn = onlySystemsIn(undefined);
+  const specOf = (system: string, fields = {}) => ({ ...chunk.spec, system, ...fields });
+  const builtIn = (system: string) => onlySystemsIn(undefined)(specOf(system));
   expect(builtIn('raft')).toBeUndefined();
   expect(builtIn(join(folder, 'mine.mjs'))).toMatch(/^runs built-in systems only, .*start it with --systems/);
-  const own = onlySystemsIn(folder);
+  const own = (system: string, fields = {}) => onlySystemsIn(folder)(specOf(system, fields));
   expect(own('raft')).toBeUndefined();
   expect(own(join(folder, 'mine.mjs'))).toBeUndefined();
   for (const path of [outside, `${folder}/../outside.mjs`, join(folder, 'link.mjs')])
     expect(own(path)).toBe(
       `runs systems in ${realpathSync(folder)} only (--systems), and ${path} is ${realpathSync(outside)} there`,
     );
+  for (const fields of [
+    { systemParameters: { bin: outside } },
+    { systemParameters: { version: outside } },
+    { workload: outside },
+    { checkers: [outside] },
+    { upgradeFrom: outside },
+    { nemeses: [{ name: outside, parameters: {} }] },
+    { nemeses: [{ name: 'maintenance', parameters: { version: outside } }] },
+    { script: { faults: [{ at: 0, kind: 'maintenance/upgrade', node: 'n1', version: outside }] } },
+  ])
+    expect(own('maelstrom', fields), JSON.stringify(fields)).toMatch(/^runs systems in /);
+  expect(own('maelstrom', { systemParameters: { bin: 'sh' } })).toMatch(/^cannot find /);
   expect(own(join(folder, 'none.mjs'))).toMatch(/^cannot find /);
   expect(() => onlySystemsIn(join(folder, 'mine.mjs'))).toThrow(/^--systems: .* is not a directory/);
 });

@@ -12,13 +12,16 @@ import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
 // Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
 
 /** A chunk as it is sent to a worker, with its spec in spec-file format. */
-export type SentChunk = Omit<Chunk, 'spec'> & { readonly spec: unknown };
+export type SentChunk = Omit<ReceivedChunk, 'spec'> & { readonly spec: unknown };
+
+/** `code` is the `codeId` of the chunk's test on the campaign's machine. */
+export type ReceivedChunk = Chunk & { readonly code?: string | undefined };
 
 /** A worker's response to a chunk. Histories are transferred separately; see `whole-runs.ts`. */
 export type ChunkAnswer =
   | { readonly reports: readonly ReportLine[] }
   /** The worker rejected the chunk. The reason is shown to the campaign's user. */
-  | { readonly refused: string };
+  | { readonly refused: string; readonly worker: string };
 
 export type ReportLine = Omit<RunReport, 'whole' | 'further'> & { readonly hasWhole: boolean };
 
@@ -80,6 +83,7 @@ const chunkSchema = z.object({
   crashLimit: z.int().min(1).optional(),
   maxTime: amount.optional(),
   trial: z.int().min(1).optional(),
+  code: text.optional(),
 });
 
 const lineSchema = z.object({
@@ -106,11 +110,13 @@ const lineSchema = z.object({
   excused: z.array(text).readonly().optional(),
   guarantees: z.record(text, z.boolean()).optional(),
   struck: z.record(text, amount).optional(),
+  commands: z.record(text, z.boolean()).optional(),
   trials: amount.optional(),
   isUnconfirmed: z.literal(true).optional(),
   /** Marks a further finding of the preceding search. */
   isTrial: z.literal(true).optional(),
   isHang: z.literal(true).optional(),
+  mistake: z.literal(true).optional(),
   isShortened: z.literal(true).optional(),
   native: z
     .object({
@@ -143,7 +149,7 @@ const siteVisitSchema = z.object({
 });
 
 const answerSchema = z.union([
-  z.object({ refused: text }),
+  z.object({ refused: text, worker: text }),
   z.object({
     reports: z
       .array(
@@ -182,12 +188,12 @@ const wholeSchema = z.object({
 });
 
 /** Converts a chunk for sending. */
-export function sentChunk(chunk: Chunk): SentChunk {
+export function sentChunk(chunk: ReceivedChunk): SentChunk {
   return { ...chunk, spec: plainSpec(chunk.spec), ...versionOf('message') };
 }
 
 /** Parses a queue job as a chunk. Throws a `UsageError` if it is invalid or from a newer release. */
-export function readChunk(data: unknown): Chunk {
+export function readChunk(data: unknown): ReceivedChunk {
   const tooNew = newerVersionError('message', data);
   if (tooNew !== undefined) throw new UsageError(`invalid job: ${tooNew}`);
   const parsed = chunkSchema.safeParse(data);

@@ -5,7 +5,8 @@ import { counted } from '../../../core/text/counts.ts';
 import { buildId } from '../build.ts';
 import type { Chunk, Executor, RunReport } from '../chunk.ts';
 import { crashLine } from '../run-report.ts';
-import { type ReportLine, readAnswer, sentChunk } from './messages.ts';
+import { codeOf } from './code-of.ts';
+import { type ReceivedChunk, type ReportLine, readAnswer, sentChunk } from './messages.ts';
 import { announce, liveProcesses, type Presence } from './presence.ts';
 import { connectQueue, type QueueServer, REQUEUE_PREFIX } from './redis.ts';
 import { deleteWhole, fetchWhole } from './whole-runs.ts';
@@ -33,12 +34,17 @@ interface PendingJob {
   missing: number;
 }
 
-/** Creates an executor that sends chunks to workers through a Redis queue. */
-export async function queueExecutor(url: string, campaign: string): Promise<Executor> {
+/** Creates an executor that sends chunks to workers through a Redis queue. `onRefusal` is called once for each worker that rejects them. */
+export async function queueExecutor(
+  url: string,
+  campaign: string,
+  onRefusal: (reason: string) => void = () => {},
+): Promise<Executor> {
   const server = await connectQueue(url);
   const executor = new QueueExecutor(
     server,
     await announce(server.redis, 'campaign', { threads: 0, campaign }),
+    onRefusal,
   );
   await executor.begin();
   return executor;
@@ -49,20 +55,33 @@ class QueueExecutor implements Executor {
   private readonly presence: { stop(): Promise<void> };
   private readonly waiting = new Map<string, PendingJob>();
   private readonly jobPrefix = randomUUID().slice(0, 8);
+  private readonly onRefusal: (reason: string) => void;
+  /** The IDs of the workers that have rejected a chunk. */
+  private readonly dropped = new Set<string>();
   private workers: Presence[] = [];
   private timer: NodeJS.Timeout | undefined;
   private jobCount = 0;
   private stopping = false;
   private isPolling = false;
 
-  constructor(server: QueueServer, presence: { stop(): Promise<void> }) {
+  constructor(server: QueueServer, presence: { stop(): Promise<void> }, onRefusal: (reason: string) => void) {
     this.server = server;
     this.presence = presence;
+    this.onRefusal = onRefusal;
+  }
+
+  /** The workers that have this build, and have rejected no chunk. */
+  private get usable(): Presence[] {
+    return this.workers.filter(({ id, build }) => build === buildId() && !this.dropped.has(id));
+  }
+
+  lacksWorkers(): boolean {
+    return this.usable.length === 0 || this.server.redis.status !== 'ready';
   }
 
   get where(): string {
     if (this.server.redis.status !== 'ready') return 'no worker: Redis is not responding';
-    const compatible = this.workers.filter((worker) => worker.build === buildId());
+    const compatible = this.usable;
     const refused = this.workers.filter((worker) => worker.build !== buildId());
     const others = refused.map(
       ({ id, build: otherBuild }) => `${id} refused: it runs momus ${otherBuild}, this is ${buildId()}`,
@@ -84,17 +103,19 @@ class QueueExecutor implements Executor {
   }
 
   capacity(): number {
-    const compatible = this.workers.filter((worker) => worker.build === buildId());
-    return Math.max(MIN_CHUNKS, threadsOf(compatible) * CHUNKS_PER_THREAD);
+    return Math.max(MIN_CHUNKS, threadsOf(this.usable) * CHUNKS_PER_THREAD);
   }
 
   async perform(chunk: Chunk): Promise<readonly RunReport[]> {
-    const end = await this.submit(chunk);
+    const end = await this.submit({ ...chunk, code: await codeOf(chunk.spec) });
     if (end === 'stopped') return [];
     if (end === 'lost') return this.perform(chunk);
     if ('answer' in end) {
       const answer = readAnswer(end.answer, chunk);
-      if ('refused' in answer) throw new UsageError(answer.refused);
+      if ('refused' in answer) {
+        await this.drop(answer.worker, answer.refused);
+        return this.perform(chunk);
+      }
       const reports = await this.fetch(answer.reports, chunk);
       return reports ?? this.perform(chunk);
     }
@@ -122,7 +143,16 @@ class QueueExecutor implements Executor {
     await this.server.close();
   }
 
-  private submit(chunk: Chunk): Promise<JobResult> {
+  /** Stops counting on a worker. Throws a `UsageError` if no other worker is left. */
+  private async drop(worker: string, reason: string): Promise<void> {
+    const isNew = !this.dropped.has(worker);
+    this.dropped.add(worker);
+    this.workers = await liveProcesses(this.server.redis, 'worker');
+    if (this.usable.length === 0) throw new UsageError(reason);
+    if (isNew) this.onRefusal(`${reason}. The other workers take its runs`);
+  }
+
+  private submit(chunk: ReceivedChunk): Promise<JobResult> {
     if (this.stopping) return Promise.resolve('stopped');
     const id = `${this.jobPrefix}-${this.jobCount++}`;
     return new Promise((resolve, reject) => {
@@ -145,10 +175,11 @@ class QueueExecutor implements Executor {
   /** Completes a chunk's reports with their failing runs from Redis. Returns undefined if any of those runs is missing. */
   private async fetch(lines: readonly ReportLine[], chunk: Chunk): Promise<RunReport[] | undefined> {
     const reports: RunReport[] = [];
-    for (const { line, took, sites, hasWhole } of lines) {
+    for (const { hasWhole, ...fields } of lines) {
+      const { line } = fields;
       const whole = hasWhole ? await fetchWhole(this.server.redis, line, chunk) : undefined;
       if (hasWhole && whole === undefined) return undefined;
-      const report = { line, took, sites, whole };
+      const report = { ...fields, whole };
       const search = line.isTrial && reports.pop()!;
       reports.push(search ? { ...search, further: [...(search.further ?? []), report] } : report);
     }

@@ -1,13 +1,15 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { versionOf } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError } from '../../../core/faults/invariant.ts';
+import { isUserError } from '../../../run/perform/describe-error.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { StoreError } from '../../../store/store-error.ts';
 import { Driver } from '../../driver.ts';
 import { buildId } from '../build.ts';
-import type { Chunk } from '../chunk.ts';
 import { performChunk } from '../local-executor.ts';
-import { type ChunkAnswer, readChunk } from './messages.ts';
+import { codeOf } from './code-of.ts';
+import { type ChunkAnswer, type ReceivedChunk, readChunk } from './messages.ts';
 import type { Refuse } from './own-systems.ts';
 import { announce, liveProcesses } from './presence.ts';
 import { connectQueue, REQUEUE_PREFIX, shownUrl } from './redis.ts';
@@ -18,6 +20,9 @@ const GRACE = 10_000;
 
 /** Maximum number of distinct rejections to log, so that garbage in the queue cannot flood the log. */
 const MAX_LOGGED = 20;
+
+/** A repeated rejection takes this long, in ms, so that the workers that can run a campaign get most of its jobs. */
+const REFUSAL_PAUSE = 1_000;
 
 /** A running queue worker. */
 export interface Serving {
@@ -71,10 +76,11 @@ export async function serveQueue(
   };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
     const chunk = parseJob(job, log);
-    const refused = refuse(chunk.spec.system);
+    const refused = refuse(chunk.spec) ?? (await whyOtherCode(chunk));
     if (refused !== undefined) {
+      if (logged.has(refused)) await sleep(REFUSAL_PAUSE);
       log(refused);
-      return { refused: `worker ${presence.id} ${refused}` };
+      return { refused: `worker ${presence.id} ${refused}`, worker: presence.id };
     }
     const results = await performChunk(chunk, driver).catch((error) => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
@@ -112,8 +118,19 @@ export async function serveQueue(
   };
 }
 
+/** Returns why this machine would test other code than the campaign's machine, or undefined. */
+async function whyOtherCode({ spec, code }: ReceivedChunk): Promise<string | undefined> {
+  try {
+    if (code === (await codeOf(spec))) return undefined;
+    return `has other modules, programs or variables for ${spec.system} than the campaign; install the same files on both machines`;
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    return `cannot run ${spec.system}: ${(error as Error).message.split('\n')[0]}`;
+  }
+}
+
 /** Parses a job as a chunk. An invalid job is logged and rethrown, so that the queue reports it to its campaign as failed. */
-function parseJob(job: unknown, log: (reason: string) => void): Chunk {
+function parseJob(job: unknown, log: (reason: string) => void): ReceivedChunk {
   try {
     return readChunk(job);
   } catch (error) {
