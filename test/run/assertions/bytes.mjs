@@ -1,7 +1,7 @@
 // Servers that print given bytes, and a driver in shell that gives one response to every operation.
 import { programClient } from 'momus/servers';
 
-const SHELL_DRIVER = 'n=1000; while read -r _; do n=$((n + 1)); eval "$0"; done';
+const SHELL_DRIVER = 'n=$$000; while read -r _; do n=$((n + 1)); eval "$0"; done';
 
 /** `writes` lists the node's writes in hexadecimal, separated by spaces. */
 function server(writes, isTraced) {
