@@ -209,7 +209,7 @@ test('a pass that proves little says so, and why, once', () => {
     '✓ valid, but this pass proves little',
     '',
     '  ✓ c',
-    '  blind spots:',
+    '  nothing checked:',
     '  ! no read saw a value [vacuous-check:c]',
   ]);
 });

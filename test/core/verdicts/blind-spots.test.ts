@@ -74,16 +74,17 @@ const WEAK_PASSES = [
     'incomparable-values:Cart',
   ],
 ] as const;
+const DETAILS = ['ignored-error', 'ineffective-fault:process/kill', 'failed-operations'];
 const weakVerdict = verdictsOfAll(
   WEAK_PASSES.map(([body]) => body),
   '--seed',
   '1',
 );
 
-test.each(WEAK_PASSES)('%s passes with the blind spot %s', async (body, name) => {
-  const { code, blindSpotNames } = await weakVerdict(body);
+test.each(WEAK_PASSES)('%s has the blind spot %s', async (body, name) => {
+  const { valid, blindSpotNames } = await weakVerdict(body);
   expect(blindSpotNames).toContain(name);
-  expect(code).toBe(0);
+  expect(valid).toBe(DETAILS.includes(name) || 'unknown');
 });
 
 test('the sentences of these blind spots', async () => {

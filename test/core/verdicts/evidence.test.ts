@@ -295,6 +295,6 @@ test('a spec accepts blind spots, and its stored run keeps them accepted', async
 });
 
 test('the manual lists every kind of blind spot', () => {
-  const page = readFileSync(join(ROOT, 'docs/verdicts.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'checkers/glossary/README.md'), 'utf8');
   expect(Object.keys(BLIND_SPOT_KINDS).filter((kind) => !page.includes(`\`${kind}`))).toEqual([]);
 });
