@@ -10,8 +10,8 @@ export type BlindSpotGroup = (typeof BLIND_SPOT_GROUPS)[number];
 
 /**
  * The kinds of blind spots. Tests accept blind spots by these names, so a name must never change. If a kind has a
- * subject, the full name is `kind:subject`, and the kind alone matches every subject. A kind without a group is a detail, which only strict
- * mode rejects.
+ * subject, the full name is `kind:subject`, and the kind alone matches every subject. A kind without a group is a
+ * detail, which only strict mode rejects.
  */
 export const BLIND_SPOT_KINDS = {
   'unverified-writes': { subject: 'key', group: null },

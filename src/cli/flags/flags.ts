@@ -24,7 +24,9 @@ export const AT = {
 } as const;
 export type AtFlags = Typed<typeof AT>;
 
-const STRICT = { '--strict': 'treat a pass with a blind spot as unknown (exit code 2)' } as const;
+const STRICT = {
+  '--strict': 'treat any blind spot, such as an incomplete search, as unknown (exit code 2)',
+} as const;
 
 /** The flags of the commands that group failures into findings. */
 export const FINDING_REPORTS = {
