@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import { UsageError } from '../errors/usage-error.ts';
+import { callHook } from './hooks.ts';
 import type { ProcessDeployment } from './process-deployment.ts';
 import { nodesIn, placementOf, topologyOf } from './topology.ts';
 
@@ -38,7 +39,7 @@ export function firstCommands({
   return cluster
     .filter(({ role }, i) => i === 0 || role !== cluster[i - 1]!.role)
     .flatMap((node) => {
-      const declared = processes(node, cluster, { bootstrap: true });
+      const declared = callHook('processes', () => processes(node, cluster, { bootstrap: true }));
       if (declared) return declared;
       throw new UsageError(
         `"processes" returns ${declared} for ${node.id}; return an array of { name, command }`,

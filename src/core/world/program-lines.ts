@@ -59,3 +59,6 @@ export const MESSAGES_FILE_VARIABLE = 'MOMUS_TELLS_TO';
 
 /** The `f` of an observation that describes a client's uncaught exception. It goes to the ledger, not to the history. */
 export const CLIENT_ERROR = 'client/uncaught';
+
+/** The observation of a mistake in a hook of a server's module. Its value is the message with which the run fails. */
+export const HOOK_ERROR = 'module/error';

@@ -7,6 +7,7 @@ import { PROCEDURE_STEP, type ProcedureStep } from '../../../histories/maintenan
 import type { Op } from '../../../histories/op.ts';
 import { replaceInvalidBytes } from '../../../histories/text/utf8.ts';
 import type { Thrown } from '../../core/errors/thrown.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { unreadLines } from '../../core/function-test/judging/unread-lines.ts';
 import { LineInbox } from '../../core/function-test/program-messages/line-inbox.ts';
@@ -17,7 +18,7 @@ import { Ledger } from '../../core/ledger/ledger.ts';
 import { LogMatcher } from '../../core/ledger/log-matcher.ts';
 import { MAX_LINE } from '../../core/text/line-reader.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
-import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
+import { CLIENT_ERROR, HOOK_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
 import { REFERENCE } from '../../core/world/server-api.ts';
 import { groupOf, type Topology } from '../../core/world/topology.ts';
 import { isSimulated, type Observation, type World } from '../../core/world/world.ts';
@@ -51,6 +52,7 @@ export class ProgramLedger implements Monitor {
   private readonly inboxes = new Map<NodeId, LineInbox>();
   /** The latest output of each node. A program may print one crash report with many writes. */
   private readonly outputs = new Map<NodeId, string>();
+  private hookError: string | undefined;
   private matcher: LogMatcher | undefined;
   private timer: NodeJS.Timeout | undefined;
   /** The index of the first event after an assertion was violated. A run from a snapshot checks its earlier events again. */
@@ -101,6 +103,7 @@ export class ProgramLedger implements Monitor {
         if (f === PROGRAM_LINE) this.addLine(node, value as string);
         else if (f === PROGRAM_OUTPUT) this.addOutput(node, value as string);
         else if (f === CLIENT_ERROR) this.clientErrors.add(value as Thrown, this.now());
+        else if (f === HOOK_ERROR) this.hookError ??= value as string;
         else listener(observation);
       });
     // Install the invariant handler inside `run`, which serializes simulations, so that only one handler is active at a time.
@@ -175,8 +178,9 @@ export class ProgramLedger implements Monitor {
       this.recorder.message(writer, node, message);
   }
 
-  /** The verdicts on everything that the programs reported. Empty if they reported nothing. */
+  /** The verdicts on everything that the programs reported. Empty if they reported nothing. Throws if the module is broken. */
   verdicts(history: History): Verdict[] {
+    if (this.hookError !== undefined) throw new UsageError(this.hookError);
     this.readInboxes();
     this.searchOutputs();
     this.matcher?.end();

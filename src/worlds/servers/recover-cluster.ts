@@ -1,4 +1,5 @@
 import type { MemberOperator } from '../../core/world/process-deployment.ts';
+import { HOOK_ERROR } from '../../core/world/program-lines.ts';
 import type { Observation } from '../../core/world/world.ts';
 import type { Maintainer } from './maintainer.ts';
 import type { ServerCluster } from './server-cluster.ts';
@@ -20,5 +21,6 @@ export async function recoverCluster({ cluster, maintainer, operator, report }: 
     await maintainer.upgrader.finish();
   } finally {
     cluster.reportStart = undefined;
+    if (cluster.hookError !== undefined) report({ f: HOOK_ERROR, value: cluster.hookError });
   }
 }

@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crashSignalOf } from '../../../histories/excuses.ts';
+import { MODULE_ERROR } from '../../core/errors/module-error.ts';
 import { StartError } from '../../core/errors/start-error.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { awaitHook, callHook, hookThrew } from '../../core/world/hooks.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
 import type {
   Cluster,
@@ -22,6 +24,12 @@ import { exitText, refusalsText, type UnexpectedExit } from './unexpected-exit.t
 /** Interval between readiness checks, and the timeout of each. */
 const POLL_INTERVAL_MS = 50;
 const CHECK_TIMEOUT_MS = 2_000;
+
+/** The shortest time that `bootstrap` and `recover` may take. */
+const MIN_HOOK_TIME_MS = 300_000;
+
+/** The start of the description of a failed check. */
+const GAVE = 'ready() last gave ';
 
 /** The parts of a deployment that a cluster needs. */
 export type ClusterDeployment = Pick<
@@ -91,6 +99,9 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   private readonly deployment: ClusterDeployment;
   private readonly onStart: (node: ServerNode) => void;
   private ended = false;
+  private mistake: string | undefined;
+  /** A mistake in `leads`. It is null once a node has led, since a starting node may return an incomplete status. */
+  private leadsMistake: string | undefined | null;
 
   /** `onStart` is called at each start. */
   constructor(
@@ -131,6 +142,16 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
 
   get hasEnded(): boolean {
     return this.ended;
+  }
+
+  /** The first mistake in a hook of the module. It would otherwise look like a failure of the servers. */
+  get hookError(): string | undefined {
+    return this.mistake ?? this.leadsMistake ?? undefined;
+  }
+
+  /** The time in ms for a hook that may start every node twice, one after another. */
+  private get hookTime(): number {
+    return Math.max(MIN_HOOK_TIME_MS, (2 * (this.nodes.length + 1) * this.deployment.startsWithin) / 1e6);
   }
 
   /** Prevents any further starts. */
@@ -174,9 +195,14 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     const options = mode === undefined ? given : { ...given, mode };
     const version = this.versions.of(location.id);
     const upgradedTo = version?.directory;
-    if (upgradedTo === undefined) return this.deployment.processes(location, this.members, options);
-    const processes = this.deployment.processes(location, this.members, { ...options, upgradedTo });
-    return processes.map((process) => launchedIn(version, process));
+    const start = upgradedTo === undefined ? options : { ...options, upgradedTo };
+    try {
+      const processes = callHook('processes', () => this.deployment.processes(location, this.members, start));
+      return upgradedTo === undefined ? processes : processes.map((process) => launchedIn(version, process));
+    } catch (error) {
+      this.mistake ??= (error as Error).message;
+      throw error;
+    }
   }
 
   /** Records that a fault kills the node, so that neither the supervisor nor a graceful restart starts it again. */
@@ -249,8 +275,8 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   /** Starts the empty cluster. Throws a `StartError` if the servers do not become ready. */
   async bootstrap(): Promise<void> {
     try {
-      if (this.deployment.bootstrap !== undefined) return await this.deployment.bootstrap(this);
-      await startRoles(this);
+      if (this.deployment.bootstrap === undefined) await startRoles(this);
+      else await awaitHook('bootstrap', this.hookTime, this.deployment.bootstrap(this));
     } catch (error) {
       if (this.ended || error instanceof UsageError) throw error;
       // Only traced processes have a list of refused calls.
@@ -272,7 +298,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     if (this.held.size > 0) return notReady;
     const remaining = this.all().filter(({ gone }) => !gone);
     if (this.deployment.recover !== undefined)
-      await this.deployment.recover(this).catch((error: unknown) => notReady.set('', messageOf(error)));
+      await this.callRecover().catch((error: unknown) => notReady.set('', messageOf(error)));
     else for (const { location } of remaining) await this.start(location.id);
     if (operator?.finish !== undefined) {
       await operator.finish();
@@ -287,12 +313,22 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return notReady;
   }
 
+  private async callRecover(): Promise<void> {
+    try {
+      await awaitHook('recover', this.hookTime, this.deployment.recover!(this));
+    } catch (error) {
+      if (error instanceof UsageError) this.mistake ??= error.message;
+      else if (MODULE_ERROR.test(messageOf(error))) this.mistake ??= hookThrew('recover', error);
+      throw error;
+    }
+  }
+
   /** See `ServerHealth.restart`. */
   async restart(id: NodeId): Promise<void> {
     if (this.node(id).gone || this.departures.get(id) === 'left') return;
     try {
       await this.kill(id);
-      await (this.deployment.recover?.(this) ?? this.start(id));
+      await (this.deployment.recover === undefined ? this.start(id) : this.callRecover());
       await this.ready(id);
     } catch {
       // The caller finds out by its own requests whether the node serves.
@@ -308,6 +344,12 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
       .map(({ id }) => this.node(id))
       .filter(({ processes }) => processes.alive && !processes.paused);
     const failures = await Promise.all(running.map(({ location }) => this.failureOf(() => leads(location))));
+    const mistake = failures
+      .map((text = '') => text.replace(GAVE, ''))
+      .find((text) => MODULE_ERROR.test(text));
+    if (failures.includes(undefined)) this.leadsMistake = null;
+    else if (mistake !== undefined && this.leadsMistake !== null)
+      this.leadsMistake = `the module's leads() never returned true, and threw ${mistake}`;
     return running.filter((_, i) => failures[i] === undefined).map(({ location }) => location.id);
   }
 
@@ -315,10 +357,10 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   private async failureOf(check: () => Promise<boolean>): Promise<string | undefined> {
     try {
       const answer = await Promise.race([check(), sleep(CHECK_TIMEOUT_MS, null, { ref: false })]);
-      if (answer === null) return `ready() last gave nothing within ${CHECK_TIMEOUT_MS / 1e3} s`;
-      return answer ? undefined : `ready() last gave ${answer}`;
+      if (answer === null) return `${GAVE}nothing within ${CHECK_TIMEOUT_MS / 1e3} s`;
+      return answer ? undefined : `${GAVE}${answer}`;
     } catch (error) {
-      return error instanceof StartError ? error.message : `ready() last gave ${messageOf(error)}`;
+      return error instanceof StartError ? error.message : `${GAVE}${messageOf(error)}`;
     }
   }
 

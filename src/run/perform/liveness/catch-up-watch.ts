@@ -1,11 +1,11 @@
 import { list } from '../../../../checkers/history/describe.ts';
 import { CATCH_UP, STUCK_CHANGE, type StuckChange } from '../../../../histories/stuck-events.ts';
+import { MODULE_ERROR } from '../../../core/errors/module-error.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Laggard } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
 import type { Liveness } from './liveness.ts';
-import { MODULE_ERROR } from './member-watch.ts';
 
 const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
 

@@ -1,14 +1,11 @@
 import { NOT_REJOINED } from '../../../../checkers/any-run/outage-excuses.ts';
 import { type PendingChange, STUCK_CHANGE, type StuckChange } from '../../../../histories/stuck-events.ts';
+import { MODULE_ERROR } from '../../../core/errors/module-error.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
 import type { ServerHealth } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
 import type { Liveness } from './liveness.ts';
 import type { Reading } from './work-meter.ts';
-
-/** The errors of a step that show a bug in the module instead of the servers. */
-export const MODULE_ERROR =
-  /^ReferenceError|^TypeError: .*(?:is not (?:a function|iterable)|Cannot read properties)|the step must resolve|invalid step: /;
 
 /** Demands that membership changes and procedures finish once all faults have healed. */
 export class MemberWatch implements Monitor {

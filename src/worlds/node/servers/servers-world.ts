@@ -12,6 +12,7 @@ import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import { ClientProgramError } from '../../../core/world/client-program.ts';
 import type { Halt } from '../../../core/world/halt.ts';
 import type { HappeningListener } from '../../../core/world/happening.ts';
+import { callHook } from '../../../core/world/hooks.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { nodeScript } from '../../../core/world/node-script.ts';
 import type { NodeLocation, ProcessDeployment } from '../../../core/world/process-deployment.ts';
@@ -507,8 +508,7 @@ function programsOf(
   version?: Version,
 ): string[] {
   return locations.flatMap((location) =>
-    deployment
-      .processes(location, locations, { bootstrap: true })
+    callHook('processes', () => deployment.processes(location, locations, { bootstrap: true }))
       .map((process) => launchedIn(version, process))
       .flatMap(({ command, folder = location.home }) => {
         const script = nodeScript(command);
