@@ -1,5 +1,6 @@
 import { HistoryFileError } from '../../../histories/history-file-error.ts';
 import { errorMessage } from '../../core/controller/settle.ts';
+import { isDiskError, MachineError } from '../../core/errors/machine-error.ts';
 import { StartError } from '../../core/errors/start-error.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
@@ -15,6 +16,7 @@ export type Blame = 'user' | 'servers' | 'machine' | 'disk' | 'momus';
 
 export function blameOf(error: unknown): Blame {
   if (isDiskError(error)) return 'disk';
+  if (error instanceof MachineError) return 'machine';
   if (isUserError(error)) return 'user';
   return error instanceof StartError || error instanceof ProtocolError ? 'servers' : 'momus';
 }
@@ -25,17 +27,4 @@ export function describeError(error: unknown): string {
   if (blameOf(error) !== 'momus' || error instanceof InvariantError) return error.message;
   const cause = error.cause === undefined ? '' : `\ncaused by: ${describeError(error.cause)}`;
   return `${error.stack ?? error.message}${cause}`;
-}
-
-/** Maximum depth of causes to follow, because an error may be its own cause. */
-const MAX_CAUSES = 5;
-
-/** Error codes of a full or read-only disk. */
-const DISK_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', 'EROFS'];
-
-/** Whether an error comes from the real disk. Errors of a simulated disk have the same codes, but no `syscall` field. */
-function isDiskError(error: unknown, causes = MAX_CAUSES): boolean {
-  if (!(error instanceof Error) || causes < 0) return false;
-  const { code, syscall } = error as NodeJS.ErrnoException;
-  return (syscall !== undefined && DISK_CODES.includes(code)) || isDiskError(error.cause, causes - 1);
 }

@@ -1,7 +1,7 @@
-import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { errorMessage } from '../../core/controller/settle.ts';
+import { heapLimitMb, memoryAdvice } from '../../core/runtime/memory-advice.ts';
 import { counted } from '../../core/text/counts.ts';
 import { describeHang } from '../../core/watchdog/hang.ts';
 import { watchThread } from '../../core/watchdog/hang-detector.ts';
@@ -75,13 +75,4 @@ export function withoutVerdict(checker: string, events: number, end: ThreadEnd):
       ? `the checker ${checker} gave no verdict: ${end.error.message}`
       : `it ran out of memory while checking the ${counted(events, 'event')}; ${memoryAdvice()}`;
   return { checker, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason };
-}
-
-/** Returns advice for a run that ran out of memory. */
-export function memoryAdvice(): string {
-  return `give node more than ${heapLimitMb()} MB: NODE_OPTIONS=--max-old-space-size=${4 * heapLimitMb()}`;
-}
-
-function heapLimitMb(): number {
-  return Math.floor(getHeapStatistics().heap_size_limit / 2 ** 20);
 }

@@ -6,6 +6,7 @@ import { deserialize } from 'node:v8';
 import type { Piscina } from 'piscina';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
+import { memoryAdvice } from '../../core/runtime/memory-advice.ts';
 import { printNotice } from '../../core/runtime/notice.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
@@ -19,7 +20,6 @@ import {
 import { watchThread } from '../../core/watchdog/hang-detector.ts';
 import { locateWorkerThread } from '../../core/watchdog/thread-location.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { memoryAdvice } from './run-in-thread.ts';
 import { ProgressMeter, type RunProgress } from './run-progress.ts';
 import {
   type CrashedRun,

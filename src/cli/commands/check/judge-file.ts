@@ -1,12 +1,8 @@
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { memoryAdvice } from '../../../core/runtime/memory-advice.ts';
 import { type Finding, type Judged, summarizeFindings } from '../../../report/record/judged.ts';
-import {
-  memoryAdvice,
-  runInThread,
-  type ThreadResult,
-  withoutVerdict,
-} from '../../../run/pool/run-in-thread.ts';
+import { runInThread, type ThreadResult, withoutVerdict } from '../../../run/pool/run-in-thread.ts';
 import type { CheckMessage, CheckTask } from './check-task.ts';
 import { quickCheck } from './quick-check.ts';
 

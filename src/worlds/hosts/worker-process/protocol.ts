@@ -1,10 +1,12 @@
 // The protocol between a parent and a worker process. The parent sends one request at a time. The worker answers it
 // with any number of notifications and then exactly one response.
 
+import { tmpdir } from 'node:os';
 import type { Verdict } from '../../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../../checkers/fail-fast.ts';
 import type { Op } from '../../../../histories/op.ts';
 import type { Moments } from '../../../core/coverage/coverage.ts';
+import { isDiskError, MachineError } from '../../../core/errors/machine-error.ts';
 import { StartError } from '../../../core/errors/start-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError, rethrowAssertion } from '../../../core/faults/invariant.ts';
@@ -152,8 +154,8 @@ interface ResultResponse {
 export interface ErrorResponse {
   readonly type: 'error';
   readonly message: string;
-  /** The party that can fix the error: the user, the author of the servers, or Momus. */
-  readonly blame: 'user' | 'servers' | 'momus';
+  /** The party that can fix the error: the user, the author of the servers, or Momus. Otherwise, what the machine lacks. */
+  readonly blame: 'user' | 'servers' | 'momus' | MachineError['resource'];
 }
 
 export type WorkerMessage = Notification | Response;
@@ -165,6 +167,11 @@ export function isResponse(message: WorkerMessage): message is Response {
 /** Builds the response for an error. For an internal error, the message is `details`, or by default the stack. */
 export function errorResponse(error: unknown, details?: string): ErrorResponse {
   if (error instanceof InvariantError) return { type: 'error', message: error.message, blame: 'momus' };
+  if (error instanceof MachineError) return { type: 'error', message: error.message, blame: error.resource };
+  if (isDiskError(error)) {
+    const message = `${(error as Error).message}; the nodes' disks are in TMPDIR (${tmpdir()})`;
+    return { type: 'error', message, blame: 'disk' };
+  }
   if (error instanceof UsageError) return { type: 'error', message: error.message, blame: 'user' };
   if (error instanceof StartError) return { type: 'error', message: error.message, blame: 'servers' };
   return {
@@ -179,6 +186,7 @@ export function resultOf<R extends Request>(response: Response): ResultOf<R> {
   if (response.type === 'result') return response.result as ResultOf<R>;
   const { message, blame } = response;
   if (blame === 'user') throw new UsageError(message.split('\n'));
+  if (blame === 'disk' || blame === 'memory') throw new MachineError(blame, message);
   rethrowAssertion(message);
   throw blame === 'servers' ? new StartError(message) : new Error(message);
 }

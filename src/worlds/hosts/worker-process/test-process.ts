@@ -1,6 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { MachineError } from '../../../core/errors/machine-error.ts';
+import { memoryAdvice } from '../../../core/runtime/memory-advice.ts';
 import { NOTICE, printNotice } from '../../../core/runtime/notice.ts';
 import {
   isResponse,
@@ -81,6 +83,10 @@ export class TestProcess implements WorkerHandle {
     });
     child.on('error', (error) => this.end(error));
     child.on('exit', (code, signal) => {
+      if (this.lastLines.includes('JavaScript heap out of memory')) {
+        const advice = `look for a leak in the test or its client, or ${memoryAdvice()}`;
+        return this.end(new MachineError('memory', `out of memory before the run finished; ${advice}`));
+      }
       const how = signal === null ? `exit code ${code}` : signal;
       const ErrorClass = this.runs > 1 && CRASH_SIGNALS.has(how) ? WorkerCrashedError : Error;
       this.end(new ErrorClass(`the process of the test ended with ${how}\n${this.lastLines}`.trimEnd()));
