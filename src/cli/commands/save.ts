@@ -15,6 +15,7 @@ import { wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
+import type { RunPool } from '../../run/pool/run-pool.ts';
 import { expectSearch, snapshotUseOf } from '../../run/snapshots/use.ts';
 import { lastBranchOf, positionsIn } from '../../run/stored-runs/positions.ts';
 import { chooseFile, digestOf } from '../../run/stored-runs/saved-specs.ts';
@@ -23,6 +24,7 @@ import { registryWith } from '../../run/user-files/registry-with.ts';
 import { finishShrinking } from '../../search/regress/finish-shrinking.ts';
 import { type MeasureOptions, measureBug } from '../../search/regress/measure.ts';
 import { pastFailureOf } from '../../search/regress/past-failure-of.ts';
+import { REAL_TIME_SAMPLE } from '../../search/regress/real-time.ts';
 import { locateFailure } from '../../search/regress/recheck.ts';
 import { errorsOf, focusedOn, hasBug } from '../../search/regress/same-bug.ts';
 import { isCrashState } from '../../search/regress/saved-crash.ts';
@@ -36,7 +38,7 @@ import { withStoreErrors } from '../../store/store-error.ts';
 import { EXIT } from '../exit-codes.ts';
 import { readBudget } from '../flags/budget.ts';
 import type { SaveFlags } from '../flags/flags.ts';
-import { poolOf } from '../flags/threads.ts';
+import { poolFor, poolOf } from '../flags/threads.ts';
 import { measurementLines } from '../reports/confidence.ts';
 import { recordedByText, vanishedText } from '../reports/earlier-release.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
@@ -68,7 +70,10 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   const known = recorded === undefined || shrunk !== undefined ? pastFromFile : await pastFailureOf(recorded);
   const { spec } = resolved;
   if (isSimulated(spec.world)) warnOfNewerRun(store, run, terminal);
-  const pool = poolOf(flags.threads, snapshotUseOf(resolved, true) !== undefined);
+  const newPool = (): RunPool =>
+    isSimulated(spec.world)
+      ? poolOf(flags.threads, snapshotUseOf(resolved, true) !== undefined)
+      : poolFor([spec], flags.threads);
   const name = isFile(run) ? basename(run).replace(/\.ya?ml$/, '') : basename(run);
   const { file, isNew } = withStoreErrors(dir, () => {
     mkdirSync(dir, { recursive: true });
@@ -94,10 +99,14 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
     saved.past.anomalies.length > 0 &&
     !isTrial &&
     hasRate(spec);
+  // Remote hosts are used only on request.
+  const mayRun = spec.world !== 'running' || (flags.runs ?? flags.budget) !== undefined;
   const { result: stillFails, interrupted } =
-    (needsRate || isOutdated) && runs !== 0 && isSimulated(spec.world)
-      ? await showingProgress({ pool, runs, budget: new RunBudget(time) }, terminal, (options) =>
-          refine(saved, shrunk === undefined && runs === undefined, options, write),
+    (needsRate || isOutdated) && runs !== 0 && mayRun
+      ? await showingProgress({ pool: newPool(), runs, budget: new RunBudget(time) }, terminal, (options) =>
+          isSimulated(spec.world)
+            ? refine(saved, shrunk === undefined && runs === undefined, options, write)
+            : measureInRealTime(saved, options, write),
         )
       : { result: undefined, interrupted: false };
 
@@ -187,6 +196,19 @@ async function refine(
   const measured = await measureBug(saved.resolved, saved.past, options);
   const isCutShort = options.pool.signal.aborted && (measured?.rate?.runs ?? 0) <= (past.rate?.runs ?? 0);
   if (!isCutShort) write({ ...saved, past: { ...saved.past, ...(measured && { ...measured, semantics }) } });
+  return true;
+}
+
+/** Measures a regression in real time. Returns undefined, and keeps the file, if no run showed the bug. */
+async function measureInRealTime(
+  saved: Regression,
+  options: MeasureOptions,
+  write: (regression: Regression) => void,
+): Promise<true | undefined> {
+  const { resolved, past } = saved;
+  const measured = await measureBug(resolved, past, { ...options, runs: options.runs ?? REAL_TIME_SAMPLE });
+  if (!measured?.rate?.failed) return undefined;
+  write({ ...saved, past: { ...past, rate: measured.rate, semantics: resolved.spec.semantics } });
   return true;
 }
 

@@ -33,13 +33,10 @@ export function confidenceText({ level, rate, measuredBy, fixedLoad }: Confidenc
 }
 
 /** The blind spot of a pass that may have missed the bug. It says what would suffice. */
-export function confidenceSpots(confidence: Confidence | undefined, isSimulated: boolean): BlindSpot[] {
+export function confidenceSpots(confidence: Confidence | undefined): BlindSpot[] {
   if (confidence?.fixedLoad) return [blindSpot('fixed-load', FIXED_LOAD[confidence.fixedLoad])];
   if (confidence === undefined || confidence.level >= WANTED_CONFIDENCE) return [];
-  const text = isSimulated
-    ? shortfallOf(confidence)
-    : 'a single run in real time may miss the old bug; repeat it with momus test --spec FILE --runs N';
-  return [blindSpot('low-confidence', text)];
+  return [blindSpot('low-confidence', shortfallOf(confidence))];
 }
 
 function shortfallOf({

@@ -5,7 +5,6 @@ import { reasonFor, reasonForGroup } from '../../core/spec/accept.ts';
 import { BlindSpots, evidenceOf, strictVerdicts, unverifiedVerdicts } from '../../core/spec/blind-spots.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
-import { isSimulated } from '../../core/world/world.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
 import { sourcePlacesOf } from '../../report/formats/source-places.ts';
 import type { SuiteCase } from '../../report/formats/suite-case.ts';
@@ -109,8 +108,8 @@ function withoutBug(
     isConclusive(run, bug),
   );
   const ofRuns = blindSpotsIn(confidence?.counted ? conclusive : runs);
-  const { world, strict, accept = {} } = runs[0]!.outcome.spec;
-  const weak = [...renamedBugSpots(attempts, bug), ...confidenceSpots(confidence, isSimulated(world))];
+  const { strict, accept = {} } = runs[0]!.outcome.spec;
+  const weak = [...renamedBugSpots(attempts, bug), ...confidenceSpots(confidence)];
   const reasonOf = (spot: BlindSpot) => reasonFor(spot.name, accept) ?? reasonForGroup(spot, accept);
   const spots = [...ofRuns.all, ...weak.filter((spot) => reasonOf(spot) === undefined)];
   const accepted = weak.flatMap((spot) => {

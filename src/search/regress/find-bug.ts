@@ -14,6 +14,7 @@ import { confidenceAfter, runsForConfidence } from './confidence.ts';
 import { fixedPartOf, lengthened, RecipeLoad } from './load.ts';
 import { otherRuns, performExtraRuns } from './other-runs.ts';
 import { MIN_SCRIPTS, planOf, type Step } from './plan.ts';
+import { realTimeRuns } from './real-time.ts';
 import { recheck } from './recheck.ts';
 import { isConclusive, showsBug } from './same-bug.ts';
 import { isCrashState, searchAgain } from './saved-crash.ts';
@@ -123,7 +124,10 @@ class BugFinder {
     await this.add('exact', exact);
     if (this.decisive || exact.state !== 'judged' || !isFailure || isCrashState(spec)) return end();
     if (spec.trial !== undefined && exact.outcome.valid === 'unknown') return end();
-    if (!isSimulated(spec.world)) return end({ confidence: this.confidence() });
+    if (!isSimulated(spec.world)) {
+      await this.repeatInRealTime(exact);
+      return end(this.decisive ? {} : { confidence: this.confidence() });
+    }
 
     const runs = options.runs ?? runsToConfirm(spec);
     const { result: moved, doubt } = await recheck(resolved, past, { ...options, runs });
@@ -161,6 +165,18 @@ class BugFinder {
   private async isDecisive(result: RunResult): Promise<boolean> {
     if (result.state !== 'judged' || showsBug(result, this.past)) return true;
     return isInvalid(result) && !(await this.options.tolerates(result));
+  }
+
+  private async repeatInRealTime({ took }: JudgedRun): Promise<void> {
+    const { resolved, past, options } = this;
+    const runs = options.runs ?? realTimeRuns(recipeRateOf(resolved.spec, past), took);
+    const draws = drawsOf(recipeTestOf(resolved, past), 'draw');
+    options.onPlan?.(runs);
+    for (let i = 0; i < runs && !this.decisive; i++) {
+      const result = await this.run(draws(i));
+      await this.add('recipe', result);
+      if (isConclusive(result, past)) this.counted++;
+    }
   }
 
   private async searchInterleavings(runs: number): Promise<void> {
