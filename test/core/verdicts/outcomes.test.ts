@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { keepWarm, momusAt } from '../../suite/warm-commands.ts';
+import { jsonAt, keepWarm } from '../../suite/warm-commands.ts';
 import { momusTest, projectOf } from './run-tests.ts';
 
 keepWarm();
@@ -35,9 +35,9 @@ test('an incomplete search takes one line, and fails only strict mode', async ()
 test('one run makes up for another that checked nothing, but not for a possible violation', async () => {
   const rarely = (body: string) =>
     project(`await up(); if (Math.random() < 0.5) { ${body} return; } ${CHECKED}`);
-  expect(await momusTest(rarely('await adds();'), '--seeds', '1..10')).toMatchObject({ code: 0 });
+  expect(await momusTest(rarely('await adds();'), '--seed', '1', '--runs', '10')).toMatchObject({ code: 0 });
   const swallowed = `await Promise.allSettled([(async () => assert.fail())()]); ${CHECKED}`;
-  expect(await momusTest(rarely(swallowed), '--seeds', '1..10')).toMatchObject({ code: 2 });
+  expect(await momusTest(rarely(swallowed), '--seed', '1', '--runs', '10')).toMatchObject({ code: 2 });
 });
 
 test.each([
@@ -66,9 +66,6 @@ test('regress runs the spec files in subdirectories, and no other YAML files', a
     'saved/raft/b.yaml': spec,
     'saved/raft/compose.yaml': 'services: {}\n',
   });
-  const { out } = await momusAt(folder, 'regress', 'saved', '--json', '--threads', '1');
-  expect(out.split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line).file))).toEqual([
-    'saved/a.yaml',
-    'saved/raft/b.yaml',
-  ]);
+  const cases = await jsonAt(folder, 'regress', 'saved', '--threads', '1');
+  expect(cases.map(({ file }) => file)).toEqual(['saved/a.yaml', 'saved/raft/b.yaml']);
 });

@@ -33,8 +33,9 @@ const FAILS_ONCE = `let checks = 0;
 export const checker = {
   name: 'once',
   about: 'fails once',
-  check() {
-    const anomalies = checks++ === 0 ? [{ kind: 'lost', message: '7 is gone', ops: [0] }] : [];
+  check(history) {
+    const isFirst = history.fCode('workload/continued') < 0 && checks++ === 0;
+    const anomalies = isFirst ? [{ kind: 'lost', message: '7 is gone', ops: [0] }] : [];
     return { checker: 'once', valid: anomalies.length === 0, anomalies, counts: {}, vacuous: [] };
   },
 };`;
