@@ -46,7 +46,7 @@ const [system, ...flags] = positionals;
 const random = seedrandom(values.seed);
 const ends = values.ends.split(',');
 const place = mkdtempSync(join(tmpdir(), 'leftovers-'));
-const given = flags.length > 0 ? flags : SHORT;
+const given = ['--world', 'linux', ...(flags.length > 0 ? flags : SHORT)];
 const temporary = join(place, 'tmp');
 mkdirSync(temporary);
 const before = new Set(readdirSync('/tmp'));

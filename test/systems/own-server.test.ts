@@ -63,10 +63,18 @@ test("etcd's watch results have the documented shapes", async () => {
   expect(wrongResult('watch', history)).toBeUndefined();
 });
 
+test.each([
+  [{}, 'virtual'],
+  [{ linux: { clientNetwork: 'faulty' } }, 'virtual'],
+  [{ linux: { capture: true } }, 'linux'],
+] as const)('a server with the settings %j runs in the world %s', (settings, world) => {
+  expect(resolveSpec({ system: 'etcd', seed: 1, ...settings }, registry).spec.world).toBe(world);
+});
+
 test('a test in real time has a search in virtual time', () => {
   const search = (world: 'linux' | 'virtual') =>
     virtualSearch(resolveSpec({ system: 'etcd', seed: 3, world }, registry));
-  expect(search('linux')?.join(' ')).toMatch(/^test etcd .*--world virtual.* --seed 3 --runs 20 --bail$/);
+  expect(search('linux')?.join(' ')).toMatch(/^test etcd (?!.*--world).* --seed 3 --runs 20 --bail$/);
   expect(search('virtual')).toBeUndefined();
 });
 

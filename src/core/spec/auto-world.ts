@@ -45,5 +45,7 @@ export function autoWorld(system: System, input: SpecInput, needsVirtualTime = f
     return 'virtual';
   const needsDeterminism =
     needsVirtualTime || branch !== undefined || steering !== undefined || sabotage !== 'none';
-  return (needsDeterminism ? worlds.find(isSimulated) : undefined) ?? worlds[0];
+  if (needsDeterminism) return worlds.find(isSimulated) ?? worlds[0];
+  const needsKernel = input.linux?.capture === true || input.linux?.disk === 'plain';
+  return needsKernel && worlds[0] === 'virtual' && worlds.includes('linux') ? 'linux' : worlds[0];
 }

@@ -27,7 +27,7 @@ export const WORLDS: Readonly<Record<WorldKind, WorldFactory>> = {
 /** The world in which a deployment runs unless the spec names another. */
 const DEFAULT_WORLDS: Readonly<Record<DeploymentKind, WorldKind>> = {
   programs: 'sim',
-  servers: 'linux',
+  servers: 'virtual',
   messages: 'stdio',
 };
 

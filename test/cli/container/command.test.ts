@@ -85,7 +85,7 @@ test('a test with PostgreSQL gets an image with it and packages for Linux, once,
 test('the linux world gets its devices and servers, and a store elsewhere is mounted by itself', async () => {
   const { cwd, engine, momus } = project();
   const store = `${cwd}-store`;
-  expect((await momus('test', 'etcd', '--store', store)).exitCode).toBe(0);
+  expect((await momus('test', 'etcd', '--world', 'linux', '--store', store)).exitCode).toBe(0);
   const calls = engine.takeCalls();
   expect(calls.find(([verb]) => verb === 'build')!.at(-1)).toContain('etcd-server');
   expect(ofContainer(calls)).toMatch(/--user 0:0 .*--cap-add SYS_ADMIN .*--device \/dev\/net\/tun/);

@@ -37,9 +37,9 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   });
 
   for (const args of [
-    'etcd --nemesis partition,kill,clock --time-limit 15s --settle 5s',
-    'redis-sentinel --workload set --nemesis none --time-limit 5s --settle 1s',
-    'postgres --workload append --nemesis none --time-limit 5s --settle 1s',
+    'etcd --world linux --nemesis partition,kill,clock --time-limit 15s --settle 5s',
+    'redis-sentinel --world linux --workload set --nemesis none --time-limit 5s --settle 1s',
+    'postgres --world linux --workload append --nemesis none --time-limit 5s --settle 1s',
     'raft --world linux --nemesis partition,kill --time-limit 10s --settle 3s',
   ])
     test(`momus test ${args} is valid`, nightlyUnless(args.startsWith('redis')), async () => {
@@ -49,7 +49,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   test('etcd is linearizable for an unprivileged user', async () => {
     const { home, momus } = unprivileged(project);
     const args =
-      'test etcd --nodes 3 --nemesis partition,kill,clock,disk --time-limit 10s --settle 3s --seed 1';
+      'test etcd --world linux --nodes 3 --nemesis partition,kill,clock,disk --time-limit 10s --settle 3s --seed 1';
     await home.run([
       ...wordsOf('unshare --mount --propagation private sh -ec'),
       OPEN_DEVICES,
@@ -68,7 +68,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   });
 
   test('serializable reads of etcd are stale', () =>
-    expectFound(project, `etcd ${STALE_READS}`, 'stale-read'));
+    expectFound(project, `etcd --world linux ${STALE_READS}`, 'stale-read'));
 
   test('serializable reads of etcd are stale on hosts that ssh reaches', { tags: ['nightly'] }, () =>
     withSshHosts(project, (prefix) =>
@@ -84,7 +84,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   test('PostgreSQL allows write skew at repeatable read', () =>
     expectFound(
       project,
-      'postgres --workload append --param isolation=repeatable-read --nemesis none --rate 200 --time-limit 15s --settle 1s',
+      'postgres --world linux --workload append --param isolation=repeatable-read --nemesis none --rate 200 --time-limit 15s --settle 1s',
       'G2-item',
     ));
 

@@ -26,7 +26,7 @@ export const antietcd: System = {
   bugs: {},
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'] },
   parameters: PARAMETERS,
-  worlds: ['linux', 'sim', 'virtual'],
+  worlds: ['virtual', 'sim', 'linux'],
   module: import.meta.url,
   tries: [
     [

@@ -54,7 +54,7 @@ export const etcd: System = {
   },
   // By default a member needs a snapshot only once it is 5,000 entries behind. Version 3.4 ignores this variable.
   variants: [{ settings: 'ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES=10' }],
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: etcdDeployment,
 };

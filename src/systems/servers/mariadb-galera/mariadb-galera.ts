@@ -39,7 +39,7 @@ export const mariadbGalera: System = {
   },
   // Use a small redo log, because each state transfer copies all of it.
   variants: [{ settings: `innodb_log_file_size=8M;${SHORT_LOCK_WAITS}` }],
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: galeraDeployment,
 };

@@ -53,7 +53,7 @@ export const mongodb: System = {
     { topology: 'sharded' },
     { topology: 'sharded', 'txn-read-concern': 'local' },
   ],
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: mongodbDeployment,
 };

@@ -39,7 +39,7 @@ export const mysql: System = {
     'judged-as': 'same',
     settings: SHORT_LOCK_WAITS,
   })),
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: mysqlDeployment,
 };

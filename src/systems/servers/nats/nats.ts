@@ -77,6 +77,6 @@ export const nats: System = {
   // Message block files, of both a stream and its Raft log.
   checksummedFiles: '*.blk',
   module: import.meta.url,
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   deploy: natsDeployment,
 };

@@ -59,7 +59,7 @@ export const postgres: System = {
     // on the whole table. That would hide missing locks on single rows.
     settings: 'deadlock_timeout=10ms;seq_page_cost=100',
   })),
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: postgresDeployment,
 };

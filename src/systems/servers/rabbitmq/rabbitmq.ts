@@ -37,7 +37,7 @@ export const rabbitmq: System = {
   serves: { queue: ['enqueue', 'dequeue'] },
   parameters: PARAMETERS,
   weaknesses: ({ queue }) => (queue === 'mirrored' ? [UNSYNCHRONIZED_MIRROR] : []),
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: rabbitmqDeployment,
 };

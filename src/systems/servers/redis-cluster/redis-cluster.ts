@@ -32,7 +32,7 @@ export const redisCluster: System = {
   parameters: PARAMETERS,
   tunables: TUNABLES,
   weaknesses: () => [ASYNCHRONOUS_REPLICATION, NEWER_SNAPSHOT, ...DAMAGED_LOGS],
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: redisClusterDeployment,
 };

@@ -35,7 +35,7 @@ export const redisSentinel: System = {
   ),
   weaknesses: ({ standalone }) =>
     standalone ? DAMAGED_LOGS : [ASYNCHRONOUS_REPLICATION, NEWER_SNAPSHOT, ...DAMAGED_LOGS],
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: redisSentinelDeployment,
 };

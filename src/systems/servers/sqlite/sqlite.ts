@@ -42,7 +42,7 @@ export const sqlite: System = {
     { journal: 'wal' },
     { journal: 'persist', begin: 'deferred' },
   ],
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: sqliteDeployment,
 };

@@ -66,7 +66,7 @@ export const zookeeper: System = {
   // Disable the admin server and the JVM's optimizing compiler, which only cost time in a short run.
   variants: [{ settings: 'admin.enableServer=false;-XX:TieredStopAtLevel=1' }],
   weaknesses: ({ sync }) => [sync ? SYNC_WITHOUT_QUORUM : LOCAL_READS],
-  worlds: ['linux', 'virtual', 'running'],
+  worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: zookeeperDeployment,
 };
