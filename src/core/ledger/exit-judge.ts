@@ -43,6 +43,10 @@ const ABORT_SIGNALS: readonly string[] = ['SIGABRT', 'SIGILL', 'SIGTRAP'];
 const UNCAUGHT_EXCEPTION = /^(?:Exception in thread|Unhandled exception|Uncaught) /;
 const PANIC = /panic|assert|traceback|^fatal error: |^\s+(?:at |File ")/im;
 const FATAL_LEVEL = /\b(?:fatal|panic|critical)\b/i;
+const SHUTDOWN =
+  /\b(?:exiting|shut(?:ting)? ?down|stopp(?:ed|ing)|terminat(?:ed|ing)|interrupted|SIGTERM|SIGINT)\b/i;
+const FAILURE =
+  /\berr|fatal|\bftl\b|fail|crit|corrupt|damag|mismatch|invalid|exception|cannot|could not|unable|timed? ?out|\blost\b/i;
 const FATAL_MESSAGE = /fatal|panic|critical|assert|terminate called/i;
 
 /** Decides whether an exit is a crash, for all kinds of tests and all worlds. Returns its excuse, or undefined for a crash. */
@@ -63,8 +67,13 @@ export function judgeExit(exit: Exit, circumstances: Circumstances): Excuse | un
   return { kind: 'disk-error', text: disk.error!.text, isDoubtful: true };
 }
 
-/** Whether a process that was asked to shut down has failed. It may exit with 0, by a stop signal or with its code, or be killed. */
-export function isCrashInShutdown({ code, signal, error }: Exit): boolean {
+/**
+ * Whether a process that was asked to shut down has failed. It may exit with 0, by a stop signal or with its code, or be killed.
+ * Some servers, such as NATS, announce an ordinary shutdown and exit with 1.
+ */
+export function isCrashInShutdown(exit: Exit): boolean {
+  const { code, signal, error } = exit;
+  if (code === 1 && isDeliberate(exit) && SHUTDOWN.test(error) && !FAILURE.test(error)) return false;
   const signals = Object.entries({ ...STOP_SIGNALS, SIGKILL: 9 });
   const isSignalled = signals.some(([name, number]) => signal === name || code === 128 + number);
   return code !== 0 && (!isSignalled || namesMemoryError(error));

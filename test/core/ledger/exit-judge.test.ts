@@ -74,6 +74,15 @@ test('a restart policy excuses an ordinary failure, but only mayEnd excuses a se
     expect(judgeExit(segfault, { permitted })).toEqual({ kind: 'permitted', text: 'by design' });
 });
 
+test.each([
+  ['[INF] Server Exiting..', false],
+  ['received SIGTERM, shutting down', false],
+  ['FATAL: bad checksum, exiting', true],
+  ['could not flush; shutting down', true],
+])('exit code 1 in a shutdown after "%s" is a crash: %s', (error, isCrash) => {
+  expect(isCrashInShutdown({ code: 1, error })).toBe(isCrash);
+});
+
 test('during a shutdown, only the exit code 0 and a stop signal are expected', () => {
   const exits = [0, 1, 143, 134, 139].map((code) => ({ code, error: '' }));
   const panic = { code: 2, error: 'panic: close of closed channel' };
