@@ -1,5 +1,6 @@
 import type { History } from '../../../histories/history.ts';
 import { JsonlDecoder } from '../../../histories/json/jsonl-decoder.ts';
+import { CONTINUED } from '../../../histories/stuck-events.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { JudgedRun, SeedRuns } from '../../run/pool/run-task.ts';
@@ -70,6 +71,8 @@ export class CandidateRuns<Spec extends TestSpec> {
         this.events += outcome.counts.events ?? 0;
         const [reported] = anomaliesShowing(this.failure, outcome.verdicts);
         if (reported === undefined || history === undefined) continue;
+        // The operations of the recovery check cannot be shrunk, so they must not replace the test's own.
+        if (this.latest && isContinued(history) && !isContinued(this.latest.history)) continue;
         this.latest = { ...reported, spec: batch[i]!, outcome, history };
         onSmaller?.(batch[i]!, this.failure.kind);
         return from + i;
@@ -77,6 +80,10 @@ export class CandidateRuns<Spec extends TestSpec> {
     }
     return -1;
   }
+}
+
+function isContinued(history: string): boolean {
+  return history.includes(`"f":"${CONTINUED}"`);
 }
 
 /** Parses the history that a pool thread returned. */
