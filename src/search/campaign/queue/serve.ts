@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { versionOf } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
@@ -109,8 +110,9 @@ export async function serveQueue(
     },
     async stop() {
       const graceTimer = setTimeout(() => void pool.stop(), GRACE);
-      // Wait for the active jobs only if Redis is up, since their results cannot be sent otherwise.
-      if (server.redis.status === 'ready') await worker.close();
+      // Wait for the active jobs only while Redis is up, since their results cannot be sent otherwise.
+      if (server.redis.status === 'ready')
+        await Promise.race([worker.close(), once(server.redis, 'close').catch(() => {})]);
       clearTimeout(graceTimer);
       await presence.stop();
       await server.close();
