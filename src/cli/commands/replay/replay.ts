@@ -157,8 +157,9 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   else if (fix === undefined && isFindingGone && mayRunMore)
     nearby = await searchNearby(resolved, failure, search);
   const seemsFixed = mayBeFixed && (fix === undefined || fix.code === EXIT.valid);
+  const mayHaveMoved = passesNow && recordedBy !== undefined && !nearby?.replay;
   const moved =
-    (searchesCrashes || seemsFixed) && repeats && !isInspected
+    (searchesCrashes || seemsFixed || mayHaveMoved) && repeats && !isInspected
       ? await findMovedFailure(resolved, failure, { runs: fix?.results.length ?? 0, store, terminal })
       : undefined;
   if (flags.json) {
