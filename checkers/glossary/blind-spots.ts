@@ -39,7 +39,7 @@ export const BLIND_SPOT_KINDS = {
   'ignored-error': { subject: null, group: null },
   'excused-corruption': { subject: null, group: 'possible-violation' },
   'excused-assertion': { subject: null, group: 'possible-violation' },
-  'excused-shutdown': { subject: null, group: 'possible-violation' },
+  'excused-shutdown': { subject: null, group: null },
   'uncaught-error': { subject: null, group: 'possible-violation' },
   'caught-assertion': { subject: null, group: 'possible-violation' },
   'caught-violation': { subject: 'checker', group: 'possible-violation' },
@@ -80,6 +80,6 @@ export function groupOf({
   const kind = name.split(':')[0]!;
   if (kind === 'unreached' && text.endsWith(NEVER_CHECKED)) return 'nothing-checked';
   if (kind === 'unverified-writes' && text.startsWith(NOTHING_READ)) return 'nothing-checked';
-  if (/^ineffective-fault:maintenance\/(upgrade|procedure)/.test(name)) return 'no-fault';
+  if (/^ineffective-fault:(maintenance\/(upgrade|procedure)|sabotage)/.test(name)) return 'no-fault';
   return Object.hasOwn(BLIND_SPOT_KINDS, kind) ? BLIND_SPOT_KINDS[kind as BlindSpotKind].group : null;
 }

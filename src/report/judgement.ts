@@ -1,4 +1,5 @@
 import type { BlindSpot } from '../../checkers/checker.ts';
+import { groupOf } from '../../checkers/glossary/blind-spots.ts';
 import { formatTime } from '../../checkers/history/describe.ts';
 import { SERIAL_CHECKER } from '../../checkers/serial/serial.ts';
 import { isCauseHint } from '../core/spec/hints.ts';
@@ -89,7 +90,7 @@ export function kindsOf({ findings }: Pick<Judged, 'findings'>): string {
 
 function headline(judged: JudgedRecord, remark: string | undefined, { paint }: Style): string {
   if (judged.valid === true) {
-    const hasBlindSpots = judged.blindSpots.length > 0;
+    const hasBlindSpots = blindSpotsInRecord(judged).some((spot) => groupOf(spot) !== null);
     return `${paint.green('✓ valid')}${hasBlindSpots ? paint.yellow(', but this pass proves little') : ''}`;
   }
   if (judged.valid === 'unknown')

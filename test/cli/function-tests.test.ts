@@ -131,11 +131,11 @@ ${tests.join('\n')}`;
 test('skip, only and todo select the tests, and skipped tests are listed', async () => {
   const marked = testFile(readOnce(['', '.only.each(2)', '.only', '.skip', '.todo']));
   const { code, out, err } = await run('test', marked, '--threads', '1');
-  expect(out).toMatch(/^✓ 1 +2 seeds.*\n✓ 2 +1 seed /m);
+  expect(out).toMatch(/^\? 1 +2 of 2 seeds.*\n\? 2 +1 of 1 seed /m);
   expect(out).toContain(
-    '\n1\nblind spots:\n! 2 runs, for example seed 1: no add succeeded, so the pass proves little',
+    '\nnothing checked:\n! 2 runs, for example seed 1: no add succeeded, so the pass proves little',
   );
-  expect([code, err.trim()]).toEqual([0, 'skipped: "0", "3", "4"']);
+  expect([code, err.trim()]).toEqual([2, 'skipped: "0", "3", "4"']);
   const none = await run('test', testFile(readOnce(['.skip', '.todo'])));
   expect([none.code, none.err]).toEqual([64, expect.stringContaining('all of its tests are skipped')]);
 });

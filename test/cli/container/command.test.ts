@@ -47,9 +47,10 @@ const ARM = { info: { Architecture: 'aarch64', OperatingSystem: 'OrbStack' } };
 
 test('what the simulator can run asks no engine', async () => {
   const { engine, momus } = project();
-  expect((await momus('test', 'raft', '--time-limit', '1s', '--settle', '1s', '--seed', '1')).exitCode).toBe(
-    0,
-  );
+  expect(
+    (await momus('test', 'raft', '--time-limit', '1s', '--settle', '1s', '--nemesis', 'none', '--seed', '1'))
+      .exitCode,
+  ).toBe(0);
   expect((await momus('replay', 'raft-1')).stdout).toContain('✓ the same run');
   expect((await momus('test', 'db.test.mjs', '--world', 'sim')).stdout).toContain('holds');
   expect((await momus('test', 'plain.test.mjs')).stdout).toContain('holds');

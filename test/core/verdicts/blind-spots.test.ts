@@ -74,7 +74,10 @@ const WEAK_PASSES = [
     'incomparable-values:Cart',
   ],
 ] as const;
-const DETAILS = ['ignored-error', 'ineffective-fault:process/kill', 'failed-operations'];
+/** These tests have verified something, and have only blind spots that are details. */
+const PASSING = [WEAK_PASSES[0], ...WEAK_PASSES.filter(([, name]) => name === 'ignored-error')].map(
+  ([body]) => body,
+);
 const weakVerdict = verdictsOfAll(
   WEAK_PASSES.map(([body]) => body),
   '--seed',
@@ -84,7 +87,7 @@ const weakVerdict = verdictsOfAll(
 test.each(WEAK_PASSES)('%s has the blind spot %s', async (body, name) => {
   const { valid, blindSpotNames } = await weakVerdict(body);
   expect(blindSpotNames).toContain(name);
-  expect(valid).toBe(DETAILS.includes(name) || 'unknown');
+  expect(valid).toBe(PASSING.includes(body) || 'unknown');
 });
 
 test('the sentences of these blind spots', async () => {
@@ -126,7 +129,7 @@ test.each(UNKNOWN)('%s is unknown', async (body, reason) => {
 
 test('a test may declare that it expects no operation to succeed', async () => {
   const folder = projectOf(`test('it', { fewSuccesses: true }, async () => { host('s'); await read(); });`);
-  expect(await momusTest(folder)).toMatchObject({ code: 0, out: expect.stringContaining('! no operation') });
+  expect(await momusTest(folder)).toMatchObject({ code: 0, out: expect.stringContaining('! no read ever') });
 });
 
 test.each([
@@ -242,15 +245,20 @@ const RUNNERS = {
 } as const;
 
 test.for(Object.entries(RUNNERS))(
-  '%s lists the blind spots, and fails on them in strict mode',
+  '%s fails on blind spots, and on an incomplete search only in strict mode',
   async ([, [run, code]]) => {
     const campaign = { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\n' };
     const folder = projectOf(WEAK, campaign);
     const lax = await run(folder);
-    expect(lax.exitCode, lax.all).toBe(0);
+    expect(lax.exitCode, lax.all).toBe(code);
     for (const spot of SPOTS) expect(lax.all).toContain(spot);
     expect(lax.all).not.toContain('"heads"');
-    expect((await run(folder, true)).exitCode).toBe(code);
+    const accepting = projectOf(
+      WEAK.replace("'weak',", "'weak', { accept: { 'nothing-checked': 'a demo' } },"),
+      campaign,
+    );
+    expect((await run(accepting)).exitCode).toBe(0);
+    expect((await run(accepting, true)).exitCode).toBe(code);
     // A goal alone is enough, and the test may ask for strict mode itself.
     const goal = projectOf(
       `test.each(2)('goal', { strict: true }, () => sometimes('unreachable', false));`,
@@ -290,7 +298,7 @@ test('JSON, regress, JUnit, SARIF and the report show the same blind spots', asy
   mkdirSync(join(folder, 'saved'));
   writeFileSync(join(folder, 'saved/weak.yaml'), 'system: ./a.test.mjs\nworkload: weak\nseed: 1\n');
   const regress = await momusAt(folder, 'regress', 'saved', '--junit', 'junit.xml', '--sarif', 'sarif.json');
-  expect(regress.exitCode, regress.all).toBe(0);
+  expect(regress.exitCode, regress.all).toBe(2);
   for (const spot of SPOTS) expect(regress.stdout).toContain(spot);
   expect(read('junit.xml')).toContain(
     '<system-out>blind spot: no checker examined 1 operation (&lt;read&gt;)',

@@ -98,9 +98,13 @@ test.each(PASSING)('a test that %s passes in strict mode', async (_, body) => {
   expect(code).toBe(0);
 });
 
+const UNCHECKED = ['--accept', 'nothing-checked=only errors and exits matter'];
+
 test('a failed connection in record is no bug of the test', async () => {
   const { valid, counts } = await verdictOf(
     `await up(); await read(); await host('s').kill(); await read();`,
+    {},
+    ...UNCHECKED,
   );
   expect([valid, counts.ok, counts.fail! + counts.info!]).toEqual([true, 1, 1]);
 });
@@ -134,7 +138,7 @@ test('an ordinary error that a worker thread passes to its parent is a blind spo
   const files = parentOf(`new Worker('./child.mjs').on('error', () => {});`);
   const { code, blindSpots } = await verdictOf(`await host('a').run('parent.mjs');`, files);
   expect([code, blindSpots]).toEqual([
-    0,
+    2,
     [expect.stringMatching(/on host "a", a worker thread crashed: .*boom/)],
   ]);
 });
@@ -159,15 +163,19 @@ test.each([
   async (thrown, wanted, message) => {
     const body = `await host('db').start('writer.mjs', '${thrown}');
     await faults({ for: '5 s', 'disk:kinds=eio,interval=500ms': ['db'] });`;
-    const { code, said } = await verdictOf(body, { 'writer.mjs': WRITER });
+    const { code, said } = await verdictOf(body, { 'writer.mjs': WRITER }, ...UNCHECKED);
     expect([code, said]).toEqual([wanted, expect.stringMatching(message)]);
   },
 );
 
 test.skipIf(cannotTrace)('a real program may exit after an injected disk error', async () => {
-  const { code, said } = await verdictOf(`
+  const { code, said } = await verdictOf(
+    `
     await host('db').start('sh', '-c', 'while echo x >> log && sync log; do sleep 0.1; done; exit 1');
-    await faults({ for: '3 s', 'disk:kinds=eio,interval=500ms': ['db'] });`);
+    await faults({ for: '3 s', 'disk:kinds=eio,interval=500ms': ['db'] });`,
+    {},
+    ...UNCHECKED,
+  );
   expect([code, said]).toEqual([0, expect.stringContaining('disk/eio')]);
 });
 

@@ -158,7 +158,7 @@ describe.runIf(SANDBOX.isMet() && TRACING.isMet() && PYTHON.isMet())('native run
       ].join('\n'),
     );
     const { code, text } = await (await campaign(cwd)).ended.finally(() => listener.close());
-    expect([code, text]).toEqual([0, expect.stringMatching(/at the limit of [\d.]+ GB of\s+memory/)]);
+    expect([code, text]).toEqual([2, expect.stringMatching(/at the limit of [\d.]+ GB of\s+memory/)]);
     expect([connections, existsSync(join(cwd, 'outside')), existsSync('/dev/shm/grown')]).toEqual([
       0,
       false,

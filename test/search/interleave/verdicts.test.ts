@@ -45,7 +45,7 @@ describe.runIf([TRACING, REDIS, POSTGRES].every(({ isMet }) => isMet()))('a sear
     });
 
   test('reports the messages of triggers and scripts as blind spots', async () => {
-    const text = await search('hidden-messages', '--interleave=1');
+    const text = await search('hidden-messages', '--interleave=1 --strict');
     expect(text).toContain('the notifications that functions and triggers send on db');
     expect(text).toContain('the messages that scripts publish on cache');
   });

@@ -23,7 +23,7 @@ function built(name: string) {
 async function tested(name: string, mode: string, nemesis: string) {
   const project = built(name);
   const source = `import { test } from 'momus/test';
-    test('store', async ({ host, faults }) => {
+    test('store', { accept: { 'unchecked-fault': 'the program checks its own files' } }, async ({ host, faults }) => {
       host('db').start('./store', '${mode}').catch(() => {});
       await faults({ for: '8 s', 'sites:${nemesis},interval=400ms': ['db'] });
     });`;
