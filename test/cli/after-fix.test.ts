@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { SEMANTICS } from '../../src/core/world/semantics.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { writeProject } from './function-test-project.ts';
 import { keepThreads } from './keep-threads.ts';
@@ -13,8 +14,7 @@ keepThreads();
 const temporary = temporaryFolder();
 
 /** The bug doesn't show with seed 5, but with the three that follow. */
-const HIDDEN_BUG =
-  'system: raft\nbugs: [stale-leader-read]\ntimeLimit: 8s\nsettle: 2s\nseed: 5\nanomalies: [stale-read]\n';
+const HIDDEN_BUG = `system: raft\nbugs: [stale-leader-read]\ntimeLimit: 8s\nsettle: 2s\nseed: 5\nsemantics: ${SEMANTICS}\nanomalies: [stale-read]\n`;
 
 /** A counter that stands in a file, which is replaced as a whole. */
 const MENDED = `

@@ -10,8 +10,9 @@ const temporary = temporaryFolder();
 describe('an assertion that an actor catches', () => {
   const PROPERTY = 'no event is scheduled in the past';
   // Every run is invalid. From the run with the number in CORRUPT on, the actor also misuses the simulator's queue.
+  // The name is computed, so that a stored run does not record its value.
   const head = `
-const from = Number(process.env.CORRUPT);
+const from = Number(process.env['corrupt'.toUpperCase()]);
 const runs = new Set();
 function answer({ sim }) {
   runs.add(sim);

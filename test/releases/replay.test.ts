@@ -42,7 +42,8 @@ describe.each([
         '-fno-stack-protector',
       ]);
     const [result] = await jsonAt(project, 'replay', id, '--runs', '0', '--store', 'store');
-    expect(result).toMatchObject({ valid: stored.valid, repeats: true });
+    // The test `lines` checks nothing.
+    expect(result).toMatchObject({ valid: isTraced ? 'unknown' : stored.valid, repeats: true });
     expect(anomalyKinds(result)).toEqual(stored.anomalies);
     // Node.js programs replay on the same major version only.
     const isSameNode = stored.record!.node.split('.')[0] === process.version.split('.')[0];
