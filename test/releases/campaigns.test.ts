@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag gate
 // The files that campaigns of earlier releases keep for later campaigns.
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
@@ -39,8 +39,12 @@ describe.each(RELEASES.filter((release) => existsSync(join(STORES, release, 'kno
           ...nightlyUnless(isQuick || (release === RELEASES.at(-1) && needs.length === 0)),
         },
         async () => {
+          const project = copyOf(release);
+          // The changelog's upgrade step, for runs without a recovery period.
+          if (name === 'small')
+            appendFileSync(join(project, campaign), 'accept: { nothing-checked: only safety }\n');
           const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
-          const { code, text } = await textAt(copyOf(release), 'campaign', campaign, ...flags);
+          const { code, text } = await textAt(project, 'campaign', campaign, ...flags);
           expect(code, text).toBe(0);
           for (const id of ids) expect(text.split('known findings not seen')[0]).toContain(id);
         },

@@ -9,7 +9,13 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { type Extension, verdictAndAdvice } from './campaign-advice.ts';
 import { campaignBlindSpots } from './campaign-blind-spots.ts';
 import { avoidedIn } from './campaign-details.ts';
-import { asExpected, hasTestedNothing, uncoveredTests, untestedIn } from './campaign-outcome.ts';
+import {
+  asExpected,
+  hasTestedNothing,
+  hasUndecidedTest,
+  uncoveredTests,
+  untestedIn,
+} from './campaign-outcome.ts';
 import { formatCoarseDuration, rateText } from './campaign-progress.ts';
 import { cellName, cellTable } from './cell-table.ts';
 import { faultTable } from './fault-table.ts';
@@ -144,9 +150,11 @@ function fileVerdict(run: CampaignRun, ending: Ending, { paint }: Style): string
   const newCount = run.tally.findings.all.filter(({ status }) => status === 'new').length;
   return [
     ...lines,
-    newCount === 0
-      ? paint.green('✓ no new finding')
-      : paint.red.bold(`✗ ${counted(newCount, 'new finding')}`),
+    newCount > 0
+      ? paint.red.bold(`✗ ${counted(newCount, 'new finding')}`)
+      : uncoveredTests(run) > 0 || hasUndecidedTest(run)
+        ? paint.yellow('? no new finding, but no verdict')
+        : paint.green('✓ no new finding'),
   ];
 }
 
