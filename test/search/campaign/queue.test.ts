@@ -141,7 +141,8 @@ export const system = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: { safety: ['linearizable'], liveness: [] }, serves: { register: ['read', 'write'] },
   deploy() {
-    const disk = process.env.MOMUS_TEST_DISK;
+    // The name is computed, so that the worker keeps its own value.
+    const disk = process.env['momus_test_disk'.toUpperCase()];
     if (disk) writeFileSync(disk, 'x');
     return { program, client };
   },

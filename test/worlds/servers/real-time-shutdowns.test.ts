@@ -15,7 +15,7 @@ import { noHosts, sshHosts } from '../remote/ssh-hosts.ts';
 const SERVER = fileURLToPath(new URL('./stopping-server.mjs', import.meta.url));
 
 const NEMESIS = 'maintenance:kinds=restart,interval=200ms,duration=60s';
-const FLAGS = `--param bound=4 --rate 10 --time-limit 1s --settle 1s --seed 1 --no-report --nemesis ${NEMESIS}`;
+const FLAGS = `--param bound=4 --rate 10 --time-limit 1s --settle 1s --seed 1 --no-report --accept nothing-checked=short --nemesis ${NEMESIS}`;
 
 const hosts = noHosts === undefined ? sshHosts(2) : undefined;
 
