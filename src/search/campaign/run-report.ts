@@ -23,8 +23,7 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
     if (result.state === 'stopped') return [];
     if (result.state === 'judged') return [judgedReport(chunk, result)];
     const { seed, error, blame, isHang, logs } = result;
-    if (blame === 'disk')
-      throw new StoreError(`a run failed because of a disk error on ${hostname()}: ${error}`);
+    if (blame === 'disk') throw diskFailure(error);
     const mistake = blame === 'user' ? ({ mistake: true } as const) : {};
     return [
       {
@@ -34,6 +33,10 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
       },
     ];
   });
+}
+
+export function diskFailure(error: string): StoreError {
+  return new StoreError(`a run failed because of a disk error on ${hostname()}: ${error}`);
 }
 
 /** Builds the index line of a run that crashed without a verdict. */

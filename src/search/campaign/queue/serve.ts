@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { versionOf } from '../../../../histories/stored-version.ts';
+import { isDiskError } from '../../../core/errors/machine-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError } from '../../../core/faults/invariant.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
@@ -9,6 +10,7 @@ import { StoreError } from '../../../store/store-error.ts';
 import { Driver } from '../../driver.ts';
 import { buildId } from '../build.ts';
 import { performChunk } from '../local-executor.ts';
+import { diskFailure } from '../run-report.ts';
 import { codeOf } from './code-of.ts';
 import { type ChunkAnswer, type ReceivedChunk, readChunk } from './messages.ts';
 import type { Refuse } from './own-systems.ts';
@@ -77,19 +79,20 @@ export async function serveQueue(
   };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
     const chunk = parseJob(job, log);
-    const refused = refuse(chunk.spec) ?? (await whyOtherCode(chunk));
-    if (refused !== undefined) {
-      if (logged.has(refused)) await sleep(REFUSAL_PAUSE);
-      log(refused);
-      return { refused: `worker ${presence.id} ${refused}`, worker: presence.id };
-    }
-    const results = await performChunk(chunk, driver).catch((error) => {
+    const giveUp = (error: unknown): never => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
       // Stop taking jobs, because the next chunk would fail too.
       void worker.pause(true);
       fail(error);
       throw error instanceof InvariantError ? error : new Error(`${REQUEUE_PREFIX}${error.problem}`);
-    });
+    };
+    const refused = refuse(chunk.spec) ?? (await whyOtherCode(chunk).catch(giveUp));
+    if (refused !== undefined) {
+      if (logged.has(refused)) await sleep(REFUSAL_PAUSE);
+      log(refused);
+      return { refused: `worker ${presence.id} ${refused}`, worker: presence.id };
+    }
+    const results = await performChunk(chunk, driver).catch(giveUp);
     const reports = results.flatMap(({ further = [], ...report }) => [
       report,
       ...further.map((one) => ({ ...one, line: { ...one.line, isTrial: true as const } })),
@@ -126,6 +129,7 @@ async function whyOtherCode({ spec, code }: ReceivedChunk): Promise<string | und
     if (code === (await codeOf(spec))) return undefined;
     return `has other modules, programs or variables for ${spec.system} than the campaign; install the same files on both machines`;
   } catch (error) {
+    if (isDiskError(error)) throw diskFailure((error as Error).message);
     if (!isUserError(error)) throw error;
     return `cannot run ${spec.system}: ${(error as Error).message.split('\n')[0]}`;
   }
