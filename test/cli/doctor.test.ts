@@ -46,7 +46,7 @@ test.each([
   ],
   [
     ['test', 'etcd', '--world', 'sim'],
-    "etcd can't be deployed in the sim world, which runs only Node programs; supported worlds: linux, virtual",
+    "etcd can't be deployed in the sim world, which runs only Node programs; supported worlds: virtual, linux",
   ],
   [['test', 'raft', '--capture'], 'capture: supported only in the linux world'],
   [['test', 'etcd', '--disk', 'wet'], '--disk: unknown value "wet"; choose from faulty, plain'],

@@ -5,7 +5,7 @@ import { StartError } from '../../core/errors/start-error.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
-import { awaitHook, callHook, hookThrew } from '../../core/world/hooks.ts';
+import { callHook, hookThrew } from '../../core/world/hooks.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
 import type {
   Cluster,
@@ -17,6 +17,7 @@ import type {
 } from '../../core/world/process-deployment.ts';
 import { startRoles } from '../../core/world/start-roles.ts';
 import { inSameGroup } from '../../core/world/topology.ts';
+import { awaitHook } from './await-hook.ts';
 import { launchedIn, NodeVersions } from './node-versions.ts';
 import { CommandError, type ServerProcesses, withRefusals } from './server-processes.ts';
 import { exitText, refusalsText, type UnexpectedExit } from './unexpected-exit.ts';
