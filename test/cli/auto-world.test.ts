@@ -53,7 +53,7 @@ describe('for a system, auto', () => {
     (await readTest(system, { world: 'auto', ...flags } as TestFlags)).spec.world;
 
   test('is its default world', async () => {
-    expect([await worldOf('raft', {}), await worldOf('etcd', {})]).toEqual(['sim', 'linux']);
+    expect([await worldOf('raft', {}), await worldOf('etcd', {})]).toEqual(['sim', 'virtual']);
   });
 
   test.each([

@@ -27,7 +27,7 @@ const POLL_INTERVAL_MS = 50;
 const CHECK_TIMEOUT_MS = 2_000;
 
 /** The shortest time that `bootstrap` and `recover` may take. */
-const MIN_HOOK_TIME_MS = 300_000;
+const MIN_HOOK_TIME_MS = 1_800_000;
 
 /** The start of the description of a failed check. */
 const GAVE = 'ready() last gave ';

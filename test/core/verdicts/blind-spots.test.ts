@@ -304,6 +304,7 @@ test('JSON, regress, JUnit, SARIF and the report show the same blind spots', asy
     '<system-out>blind spot: no checker examined 1 operation (&lt;read&gt;)',
   );
   expect(JSON.parse(read('sarif.json')).runs[0].results).toMatchObject([
+    { ruleId: 'unknown', level: 'warning' },
     {
       ruleId: 'blind-spot',
       level: 'note',

@@ -19,8 +19,8 @@ export const system = { ...store, deploy(options) { const base = store.deploy(op
 const KILL = ['--nemesis', 'kill:targets=leader,interval=500ms'];
 
 test.each([
-  ['bootstrap: () => new Promise(() => {})', 'bootstrap() did not return within 300 s'],
-  ['recover: () => new Promise(() => {})', 'recover() did not return within 300 s'],
+  ['bootstrap: () => new Promise(() => {})', 'bootstrap() did not return within 1800 s'],
+  ['recover: () => new Promise(() => {})', 'recover() did not return within 1800 s'],
   ['recover: async (cluster) => cluster.startAll()', 'recover() threw TypeError'],
   ['processes: (node) => node.missing.field', 'processes() threw TypeError'],
   [

@@ -24,7 +24,14 @@ export async function realRun(
   }: Omit<Partial<SpecInput>, 'seed'> & { readonly enough?: (events: readonly Op[]) => boolean } = {},
 ) {
   const registry = await registryWith({ system: system });
-  const pace = { rate: 50, concurrency: 6, timeLimit: PATIENCE, settle: 0.5e9, seed: 1 };
+  const pace = {
+    rate: 50,
+    concurrency: 6,
+    timeLimit: PATIENCE,
+    settle: 0.5e9,
+    seed: 1,
+    world: 'linux',
+  } as const;
   const spec = { ...pace, failFast: enough === undefined, ...more, system, nemeses: parseNemeses(nemeses) };
   const events: Op[] = [];
   const { outcome } = await runSpec(resolveSpec(spec, registry), {

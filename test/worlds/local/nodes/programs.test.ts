@@ -62,7 +62,10 @@ export const system = {
 }
 
 test('a system of node programs in a file lives in the simulator unless it is told otherwise', async () => {
-  const { outcome } = await realRun(ownSystem(), 'kill:interval=300ms,duration=300ms', { timeLimit: 4e9 });
+  const { outcome } = await realRun(ownSystem(), 'kill:interval=300ms,duration=300ms', {
+    world: 'auto',
+    timeLimit: 4e9,
+  });
   expect(outcome.spec.world).toBe('sim');
   expect(outcome.valid).toBe(true);
   expect(outcome.counts).toMatchObject({ crashes: 0 });

@@ -142,7 +142,7 @@ describe('a deployment in virtual time', () => {
   test('is refused where its servers are no Node programs', async () => {
     const more = "processes: () => [{ name: 'server', command: ['/usr/bin/etcd'] }]";
     await expect(runServers(keyValueSystem({ more }), '')).rejects.toThrow(
-      "key-value can't be deployed in the sim world, which runs only Node programs; supported worlds: linux",
+      "key-value can't be deployed in the sim world, which runs only Node programs; supported worlds: virtual, linux",
     );
   });
 });
