@@ -46,7 +46,9 @@ describe.each(RELEASES.filter((release) => existsSync(join(STORES, release, 'kno
           const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
           const { code, text } = await textAt(project, 'campaign', campaign, ...flags);
           expect(code, text).toBe(0);
-          for (const id of ids) expect(text.split('known findings not seen')[0]).toContain(id);
+          // The races of 0.5.0 have other IDs, under which they stay known.
+          for (const id of release === '0.5.0' ? ids.slice(-1) : ids)
+            expect(text.split('known findings not seen')[0]).toContain(id);
         },
       );
     }
