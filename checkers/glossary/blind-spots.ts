@@ -69,6 +69,9 @@ export const NEVER_CHECKED = 'was never checked';
 /** The start of the description of `unverified-writes` if no write at all was verified. */
 export const NOTHING_READ = 'no read succeeded';
 
+/** The start of the description of `pending-work` if the test had verified something, so that the work is probably a client's loop. */
+export const AFTER_CHECKS = 'after its checks, ';
+
 /** Returns the group of a blind spot, or null for a detail. */
 export function groupOf({
   name,
@@ -80,6 +83,7 @@ export function groupOf({
   const kind = name.split(':')[0]!;
   if (kind === 'unreached' && text.endsWith(NEVER_CHECKED)) return 'nothing-checked';
   if (kind === 'unverified-writes' && text.startsWith(NOTHING_READ)) return 'nothing-checked';
+  if (kind === 'pending-work' && text.startsWith(AFTER_CHECKS)) return null;
   if (/^ineffective-fault:(maintenance\/(upgrade|procedure)|sabotage)/.test(name)) return 'no-fault';
   return Object.hasOwn(BLIND_SPOT_KINDS, kind) ? BLIND_SPOT_KINDS[kind as BlindSpotKind].group : null;
 }

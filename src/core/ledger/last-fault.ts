@@ -8,6 +8,8 @@ export class LastFault {
   mayHaveHiddenChecks: () => boolean = () => false;
   /** Whether the source of the test function has an assertion. */
   hasAssertion = false;
+  /** Whether an assertion, an invariant or a checker has run. */
+  hasVerified = false;
   private hasOperation = false;
   private hasHiddenChecks = false;
 
@@ -21,8 +23,14 @@ export class LastFault {
     this.hasOperation ||= process !== 'nemesis' && type === 'ok';
   }
 
-  /** Called when the test evaluates an assertion or an invariant, or runs a program that can fail the test. */
+  /** Called when the test evaluates an assertion or an invariant. */
   onVerification(): void {
+    this.hasVerified = true;
+    this.unchecked = undefined;
+  }
+
+  /** Called when the test runs a program, which may be its verifier. */
+  onProgram(): void {
     this.unchecked = undefined;
   }
 

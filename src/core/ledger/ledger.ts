@@ -13,6 +13,7 @@ import type { BlindSpot, Verdict } from '../../../checkers/checker.ts';
 import { escapeVerdict } from '../../../checkers/compose.ts';
 import { FailFast } from '../../../checkers/fail-fast.ts';
 import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
+import { AFTER_CHECKS } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { faultOfOp } from '../faults/fault.ts';
@@ -70,6 +71,7 @@ export class Ledger {
   private readonly hadDamage = new Set<string>();
   /** Hosts on which a traced program was denied an unsupported system call. */
   private readonly hadUnsupportedCalls = new Set<string>();
+  private pendingWork: string | undefined;
   private hadFaults = false;
   /** Like `hadFaults`, but healing does not count. */
   private hadInjections = false;
@@ -178,6 +180,11 @@ export class Ledger {
     this.blindSpots.set(description, blindSpot(name, description));
   }
 
+  /** Records work that never finished after the test had returned. */
+  addPendingWork(description: string): void {
+    this.pendingWork = description;
+  }
+
   addNote(note: string): void {
     this.notes.add(note);
   }
@@ -199,6 +206,13 @@ export class Ledger {
     };
   }
 
+  private pendingWorkSpots(): BlindSpot[] {
+    if (this.pendingWork === undefined) return [];
+    const { hasVerified, mayHaveHiddenChecks } = this.lastFault;
+    const prefix = hasVerified || mayHaveHiddenChecks() ? AFTER_CHECKS : '';
+    return [blindSpot('pending-work', prefix + this.pendingWork)];
+  }
+
   /** Returns the checkers' verdicts, plus the ledger's own if it has entries. `thrown` names the checker whose error ended the test. */
   verdicts(history: History, thrown: string | undefined): Verdict[] {
     const found = this.errors.anomalies(history);
@@ -210,6 +224,7 @@ export class Ledger {
       ...this.errors.blindSpots(history),
       ...idleNemeses(history, this.nemeses),
       ...this.blindSpots.values(),
+      ...this.pendingWorkSpots(),
     ];
     const notes = [...this.notes];
     const verdicts = [

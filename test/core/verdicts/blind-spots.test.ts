@@ -49,8 +49,8 @@ const WEAK_PASSES = [
   [`await clients(2, { rate: 1, for: 5 }, assert.fail);`, 'no-operations'],
   [`if (Date.now() < 0) always('rare', false);`, 'unreached:rare'],
   [`await up(); await read(); await host('s').kill(); await adds(20);`, 'failed-operations'],
-  [`setTimeout(assert.fail, 60_000);`, 'pending-work'],
-  [`await up(); get('/hang').then(assert.fail);`, 'pending-work'],
+  [`setTimeout(() => assert.fail(), 60_000);`, 'pending-work'],
+  [`await up(); get('/hang').then(() => assert.fail());`, 'pending-work'],
   [`setTimeout(() => fetch('http://nowhere/'), 50);`, 'pending-work'],
   [`await Promise.allSettled([(async () => assert.equal(1, 2))()]);`, 'caught-assertion'],
   [

@@ -41,6 +41,8 @@ test('one run makes up for another that checked nothing, but not for a possible 
 });
 
 test.each([
+  ['asserts, and leaves a timer running', 'setInterval(() => {}, 500); assert.equal(1, 1);', 0],
+  ['returns before its only assertion', 'setTimeout(() => assert.equal(1, 2), 60_000);', 2],
   ['returns false', 'return 1 === 2;', 1],
   [
     'loses an update after its last check',

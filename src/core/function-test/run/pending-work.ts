@@ -23,8 +23,7 @@ export function awaitPendingWork(hosts: Hosts, ledger: Ledger, isDecided: () => 
     if (pending.length === 0 && hosts.now() < began + 2 * POLL_INTERVAL) return;
     const returned = `the test returned with pending work (${list(pending.length === 0 ? atReturn : pending)})`;
     if (pending.length === 0) ledger.addNote(`${returned}, which then finished`);
-    else
-      ledger.addBlindSpot('pending-work', `${returned} that had not finished ${formatDuration(grace)} later`);
+    else ledger.addPendingWork(`${returned} that had not finished ${formatDuration(grace)} later`);
   };
   return new Promise((resolve) => {
     const poll = (): void => {

@@ -83,7 +83,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       hosts.add(host);
       ledger.diskFaults.start(host);
       // Starting a new program counts as verification, since it may be the test's verifier. Restarting a program does not count.
-      if (!started.has(`${file} ${args}`)) ledger.lastFault.onVerification();
+      if (!started.has(`${file} ${args}`)) ledger.lastFault.onProgram();
       started.add(`${file} ${args}`);
       hosts.start(host, programOf(file, args, context), caller.entering(done));
     },
@@ -94,7 +94,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       const enter = caller.entering(() => done(end));
       hosts.execute(host, programOf(file, args, context), (ended) => {
         end = ended;
-        ledger.lastFault.onVerification();
+        ledger.lastFault.onProgram();
         enter(null);
       });
     },

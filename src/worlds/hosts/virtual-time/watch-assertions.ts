@@ -15,7 +15,8 @@ export function watchAssertions({ realm }: Process, lastFault: LastFault): void 
       let method: unknown = methods[name];
       const get = () => {
         // Count only the user's calls, because Node's own `fetch` and packages use assertions too.
-        if (lastFault.unchecked !== undefined && isThrownByUser(callerOf(get))) lastFault.onVerification();
+        const isWanted = lastFault.unchecked !== undefined || !lastFault.hasVerified;
+        if (isWanted && isThrownByUser(callerOf(get))) lastFault.onVerification();
         return method;
       };
       const set = (replacement: unknown) => {
