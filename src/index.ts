@@ -48,9 +48,11 @@ export type {
   Bug,
   ClientContext,
   DeployOptions,
+  FailurePattern,
   Guarantee,
   SimDeployment,
   System,
+  UpstreamBug,
   Weakness,
 } from './core/world/system.ts';
 export type { SystemModel } from './core/world/system-model.ts';

@@ -10,7 +10,9 @@ const INTERNAL = ['installedIn', 'killsOf', 'programs'];
 const INTERFACES: [name: string, file: string, section?: string][] = [
   ['System', 'system'],
   ['DeployOptions', 'system'],
+  ['FailurePattern', 'system', 'Crashes'],
   ['Weakness', 'system', 'Crashes'],
+  ['UpstreamBug', 'system', 'Crashes'],
   ['ProcessDeployment', 'process-deployment'],
   ['ServerProcess', 'process-deployment', 'Describe the server'],
   ['NodeLocation', 'node-location'],

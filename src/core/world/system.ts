@@ -38,20 +38,37 @@ export const LECTURES = [
 
 export type Lecture = (typeof LECTURES)[number];
 
-/** A failure that a system's documentation allows. */
-export interface Weakness {
-  /** One sentence. */
-  readonly about: string;
-  /** Where it is documented. */
-  readonly source: string;
-  /** The anomaly kinds that it causes. `lost data`, `stale data` and `isolation` each stand for a whole category of kinds. */
+/** The failures that a weakness or an upstream bug causes. */
+export interface FailurePattern {
+  /** The anomaly kinds. `lost data`, `stale data` and `isolation` each stand for a whole category of kinds. */
   readonly anomalies: readonly string[];
   /** The failure must follow one of these faults, named as in findings: `power loss`, `kill`, `partition`. Default: it needs no fault. */
   readonly after?: readonly string[];
   /** If set, the anomaly's message or log lines must match this pattern. */
   readonly message?: RegExp;
+}
+
+/** A failure that a system's documentation allows. */
+export interface Weakness extends FailurePattern {
+  /** One sentence. */
+  readonly about: string;
+  /** Where it is documented. */
+  readonly source: string;
   /** If set, the run must include an older version of the first program in `requires`. */
   readonly fixedIn?: string;
+}
+
+/** A known bug in some releases of a server. */
+export interface UpstreamBug extends FailurePattern {
+  /** One sentence. */
+  readonly about: string;
+  /** The URL of its report. */
+  readonly link: string;
+  /**
+   * The affected versions of the first program in `requires`, with one range for each release branch. A range without
+   * `fixedIn` includes all later versions.
+   */
+  readonly versions: readonly { readonly since: string; readonly fixedIn?: string }[];
 }
 
 /** A system under test: its assumptions, guarantees and seeded bugs, and how to deploy it. */
@@ -89,6 +106,8 @@ export interface System {
   readonly variants?: readonly Readonly<Record<string, string>>[];
   /** The failures that its documentation allows with these parameters. A campaign lists them apart from its findings. */
   weaknesses?(parameters: AnyParameterValues): readonly Weakness[];
+  /** Its known bugs with these parameters. A campaign labels the findings that match, and still fails until they are accepted. */
+  upstreamBugs?(parameters: AnyParameterValues): readonly UpstreamBug[];
   /**
    * A glob for the data files whose corruption the server claims to tolerate on a minority of nodes. The general
    * campaign flips bits in these files and truncates them.

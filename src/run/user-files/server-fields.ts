@@ -13,8 +13,8 @@ const fieldsOf = <Type>(fields: Record<keyof Type, 0>): readonly string[] => Obj
 // biome-ignore format: a list
 const SYSTEM = fieldsOf<System>({
   name: 0, about: 0, lecture: 0, how: 0, sources: 0, assumes: 0, assumesWith: 0, guarantees: 0, bugs: 0, serves: 0,
-  parameters: 0, tunables: 0, variants: 0, weaknesses: 0, checksummedFiles: 0, tries: 0, worlds: 0, module: 0,
-  promises: 0, promisesInTime: 0, slowStart: 0, firstNode: 0, nodeNames: 0, deploy: 0,
+  parameters: 0, tunables: 0, variants: 0, weaknesses: 0, upstreamBugs: 0, checksummedFiles: 0, tries: 0, worlds: 0,
+  module: 0, promises: 0, promisesInTime: 0, slowStart: 0, firstNode: 0, nodeNames: 0, deploy: 0,
 });
 
 // biome-ignore format: a list

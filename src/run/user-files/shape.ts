@@ -85,6 +85,7 @@ const SHAPE = {
   promises: functionOf('expected a function that returns a list of guarantees').optional(),
   promisesInTime: functionOf('expected a function that returns a list of liveness guarantees').optional(),
   weaknesses: functionOf('expected a function that returns a list of documented weaknesses').optional(),
+  upstreamBugs: functionOf('expected a function that returns a list of known bugs').optional(),
   assumesWith: functionOf('expected a function that returns a system model').optional(),
 };
 

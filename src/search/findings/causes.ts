@@ -14,10 +14,6 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { ownSettings } from '../../core/world/server-parameters.ts';
 import type { Weakness } from '../../core/world/system.ts';
 import { locatingEvents } from '../../report/violation-time.ts';
-import { programsOf } from '../../run/judging/judge.ts';
-import { isOlder } from '../../worlds/local/npm-packages.ts';
-import { installedIn } from '../../worlds/local/programs/required.ts';
-import { versionOf } from '../../worlds/traced/platform.ts';
 import { faultsBefore, identifyingFaults, isApartFromCrashes, isDamage } from './fault-names.ts';
 import { identifyingFiles, lostFilesBefore } from './lost-files.ts';
 import {
@@ -31,6 +27,7 @@ import {
 } from './symptoms.ts';
 import { type SourceReader, sourceReader, topFrame } from './top-frame.ts';
 import type { Variant } from './traits.ts';
+import { allows, weaknessesOf } from './upstream.ts';
 
 /** One symptom of a run, with the faults that preceded it. Plain JSON data. */
 export interface Cause {
@@ -258,40 +255,4 @@ function subjectWith(test: ResolvedSpec, spec: TestSpec): string {
   const settings = ownSettings(spec.systemParameters).map((pair) => pair.join('='));
   const nonDefault = [...changed, ...settings.filter((setting) => !tuning.includes(setting))].sort();
   return nonDefault.length === 0 ? systemOf(spec) : `${systemOf(spec)} (${nonDefault.join(', ')})`;
-}
-
-function weaknessesOf(
-  test: ResolvedSpec,
-  { systemParameters: { settings }, upgradeFrom }: TestSpec,
-): Weakness[] {
-  if (test.kind !== 'system') return [];
-  const hasVersionBefore = (fixedIn: string): boolean => {
-    const current = programsOf(test).slice(0, 1);
-    const versions = (upgradeFrom === undefined ? current : installedIn(upgradeFrom, current)).map(versionOf);
-    return versions.some((version) => version !== '' && isOlder(version, fixedIn));
-  };
-  const all = test.system.weaknesses?.({
-    ...test.systemParameters,
-    ...(settings !== undefined && { settings }),
-  });
-  return (all ?? []).filter(({ fixedIn }) => fixedIn === undefined || hasVersionBefore(fixedIn));
-}
-
-function allows(
-  { anomalies, message, after }: Weakness,
-  key: string,
-  anomaly: Anomaly,
-  history: History,
-): boolean {
-  // A weakness that allows stale reads does not allow a stale read which shows that data is lost for good.
-  const isListed =
-    anomalies.includes(key) || (anomalies.includes(anomaly.kind) && anomaly.loss === undefined);
-  return (
-    isListed &&
-    (after === undefined ||
-      faultsBefore(locatingEvents(anomaly, history), history, hadEffect).some((name) =>
-        after.includes(name),
-      )) &&
-    (message?.test([anomaly.message, ...(anomaly.stack ?? [])].join('\n')) ?? true)
-  );
 }

@@ -58,6 +58,6 @@ export type { ApiCheck, RequestContext, ServerApi } from '../../core/world/serve
 export { ownSettings, SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
 export { startRoles } from '../../core/world/start-roles.ts';
 export type { StopRules } from '../../core/world/stop-rules.ts';
-export type { DeployOptions, Guarantee, System, Weakness } from '../../core/world/system.ts';
+export type { DeployOptions, Guarantee, System, UpstreamBug, Weakness } from '../../core/world/system.ts';
 export { backgroundTraffic, type TrafficSource } from '../../worlds/servers/background-traffic.ts';
 export { initdbFlags, OPEN_TO_ALL, POSTGRES, postgresFlags } from '../../worlds/servers/postgres.ts';
