@@ -77,7 +77,7 @@ export interface Anomaly {
   readonly values?: readonly string[] | undefined;
   /** For `crashed` and `failed`: the error in the program's own words, or the code of a message of Momus, such as `test-timeout`. */
   readonly error?: string | undefined;
-  /** For a crash without a message: its top frames, if any are known. `error` then names only the process and the signal. */
+  /** For a crash without a message, or with a server's own bug report: its top frames, if any are known. */
   readonly frames?: readonly string[] | undefined;
   /** For `crashed`: the `error` that earlier releases gave it, so that their known findings stay known. */
   readonly formerError?: string | undefined;

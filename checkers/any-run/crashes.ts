@@ -261,7 +261,7 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   const ended = signal === undefined || description.includes(signal) ? exited : ` was ended by ${signal}`;
   const place = frames?.length ? ` in ${frames.join(' < ')}` : '';
   const site = frames && {
-    error: isChild ? `${process}: ${error}` : `${process} was ended by ${signal}`,
+    error: isChild || end.formerError ? `${process}: ${error}` : `${process} was ended by ${signal}`,
     frames,
   };
   if (f === EXIT)
@@ -357,7 +357,7 @@ function anomalyOf({
     ops: [first],
     error,
     ...(formerError && { formerError }),
-    ...(site && { ...site, formerError: error }),
+    ...(site && { ...site, formerError: formerError ?? error }),
     ...(at && { at }),
     stack,
   };

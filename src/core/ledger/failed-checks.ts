@@ -15,7 +15,7 @@ const FORMS: readonly RegExp[] = [
   // glibc, musl, Redis and PostgreSQL.
   /(?:(?<routine>\w+)(?:\([^()]*\)[ \w]*)?: )?Assertion [`'"](?<statement>.*)['"] failed/,
   /Assertion failed: (?<statement>.*) \(\S+: (?<routine>\S+): \d+\)$/,
-  /:\d+ '(?<statement>.*)' is not true(?:, in (?<routine>\w+))?/,
+  /:\d+ '(?<statement>.*)' is not true/,
   /Guru Meditation: (?<statement>[^#]*)/,
   /TRAP: (?:failed Assert|FailedAssertion)\("(?<statement>[^"]*)"/,
   // Python, Java and Node.js.
@@ -42,8 +42,8 @@ const CONTINUATION = /^(?:\s|Caused by: )/;
 /** Python's and Node's source line, and the operands of Rust's `assert_eq!`. */
 const DETAIL = /^\s+(?:(assert\b.*)|(?:left|right): (.*))/;
 
-/** The function in a frame of Java or Node.js, Rust, and Go. These stacks begin with the innermost frame. */
-const FRAME = /^\s+at (?:\S*\.)?([\w$<>]+) ?\(|^\s+\d+: \S*::(\w+)$|^\S+\.(\w+)\(.*\)$/;
+/** The function in a frame of Java or Node.js, Rust, Go, and Redis's bug report. These stacks begin with the innermost frame. */
+const FRAME = /^\s+at (?:\S*\.)?([\w$<>]+) ?\(|^\s+\d+: \S*::(\w+)$|^\S+\.(\w+)\(.*\)$|^ {2}in (\w+)$/;
 const PYTHON_FRAME = /^\s+File ".*, in (\S+)$/;
 
 /** Returns the failed assertion or panic that an exit's message or log lines report, if any. */

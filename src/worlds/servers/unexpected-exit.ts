@@ -16,9 +16,12 @@ export interface UnexpectedExit {
   readonly signal: string | null;
   /** The cause on one line: the process's error message, or its last output. */
   readonly error: string;
-  /** The banner or signal that releases up to 0.6.0 gave as `error`. */
+  /** The `error` that earlier releases gave: a banner, a signal, or a bug report's cause with one frame. */
   readonly formerError?: string | undefined;
-  /** Set for a crash without a message, which its signal and these top frames identify. Empty if the frames are unknown. */
+  /**
+   * The top frames that identify a crash together with its signal or, if `formerError` is set, with the cause in its bug report. Absent
+   * for other crashes with a message, and empty if the frames are unknown.
+   */
   readonly frames?: readonly string[] | undefined;
   /** The log lines that show what went wrong. */
   readonly log: readonly string[];
@@ -86,7 +89,7 @@ const SILENT_SIGNALS = ['SIGKILL', 'SIGSEGV', 'SIGBUS', 'SIGTERM', 'SIGINT', 'SI
 const FAULT_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGFPE'];
 
 /** Matches the report of a shell or a signal handler, which is the same for unrelated crashes. */
-const SIGNAL_REPORT = /Segmentation fault|\bgot signal \d/;
+const SIGNAL_REPORT = /Segmentation fault|\bSIG(?:SEGV|BUS|FPE)\b|\b(?:got|caught|received|fatal|by) signal:? \(?\d|fatal error has been detected/i;
 
 /** How a process has ended, with its top frames if the world could observe them. */
 type End = Pick<UnexpectedExit, 'process' | 'code' | 'signal' | 'frames'>;
@@ -110,9 +113,14 @@ export function unexpectedExit({ frames, ...end }: End, output: string): Unexpec
   if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? ''))) {
     const { message, lines } = cause;
     const error = ownMessageIn(output, message);
-    if (error === undefined) return { ...end, ...site, error: message, log: lines };
+    const formerError = report?.formerMessage ?? message;
+    if (error === undefined) {
+      // A report has the same frames in every world. In a stripped program, only the tracer has any.
+      const named = report && (report.frames.length > 0 ? report.frames : message.startsWith('crashed by') ? frames : undefined);
+      return { ...end, ...(named?.length ? { frames: named, formerError } : site), error: message, log: lines };
+    }
     const log = lines.some((line) => line.includes(error)) ? lines : [error, ...lines];
-    return { ...end, error, formerError: message, log };
+    return { ...end, error, formerError, log };
   }
   const log = lastLines(output, LAST_LINES);
   return { ...end, ...site, error: lastLineText(log.at(-1)), log };

@@ -1,5 +1,6 @@
 import { CRASH_SIGNALS } from '../../../../histories/excuses.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
+import { TOP_FRAMES } from '../../servers/bug-report.ts';
 import { bitOf } from '../kernel/signals.ts';
 import {
   type Caller,
@@ -11,8 +12,6 @@ import {
 } from '../sites/call-stack.ts';
 import { blockedBy } from '../trace/signal-mask.ts';
 
-/** How many frames name a crash. More would split one bug by its distant callers. */
-const TOP_FRAMES = 3;
 /** The depth of abort(3), which cannot be recognized in a stripped, static program. */
 const ABORT_FRAMES = 3;
 /** Deep enough to get past the C library and a short recursion. */
