@@ -11,6 +11,7 @@ export { limit, timeLimit } from './core/generator/limits.ts';
 export { log } from './core/generator/log.ts';
 export { once, operations, repeat } from './core/generator/operations.ts';
 export { delay, sleep, stagger } from './core/generator/pace.ts';
+export type { Rebinding } from './core/generator/rebound.ts';
 export { andThen, cycle, phases, sequence, synchronize } from './core/generator/sequence.ts';
 export { simulateGenerator } from './core/generator/simulate.ts';
 export { eachThread, onClients, onNemesis, onThreads, reserve } from './core/generator/threads.ts';

@@ -1,10 +1,11 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { kafka as logs } from '../checkers/kafka/kafka.ts';
 import { threadOf } from '../src/core/generator/context.ts';
-import type { Generator } from '../src/core/generator/generator.ts';
+import type { Generator, Planned } from '../src/core/generator/generator.ts';
 import { timeLimit } from '../src/core/generator/limits.ts';
 import { type Draft, operations } from '../src/core/generator/operations.ts';
 import { delay } from '../src/core/generator/pace.ts';
+import type { Rebinding } from '../src/core/generator/rebound.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
@@ -67,6 +68,7 @@ export const kafka: Workload = {
     });
     return { next: ops.next, observe: (event, context) => positions.observe(event, context) };
   },
+  rebinding: continuingPolls,
   finale: (options) => pollToTheEnd(logNames(options)),
   checkers: () => [logs(), stats()],
 };
@@ -83,6 +85,31 @@ function logNames(options: WorkloadOptions): string[] {
 function randomSubset(names: readonly string[], random: RandomStream): readonly string[] {
   const subset = names.filter(() => random.chance(0.5));
   return subset.length > 0 ? subset : [random.pick(names)];
+}
+
+/** Makes each poll of a script continue where its client's previous poll ended, and assigns the logs that the client lacks. */
+function continuingPolls(): Rebinding {
+  const positions = new Positions();
+  const stepsOf = ({ f, value }: Planned): readonly MicroOperation[] =>
+    f !== 'assign' && Array.isArray(value) ? value : [];
+  const logsOf = (step: MicroOperation): string[] => (step[0] === 'poll' ? Object.keys(step[1] ?? {}) : []);
+  const isAssigned = (op: Planned): boolean =>
+    stepsOf(op)
+      .flatMap(logsOf)
+      .every((log) => positions.of(op.thread)?.[log] !== undefined);
+  return {
+    prepare: (op) =>
+      isAssigned(op) ? undefined : { ...op, f: 'assign', value: [...new Set(stepsOf(op).flatMap(logsOf))] },
+    rebind(op) {
+      if (!isAssigned(op)) return undefined;
+      const continued = (step: MicroOperation): MicroOperation => {
+        const offsets = logsOf(step).map((log) => [log, positions.of(op.thread)![log]]);
+        return offsets.length === 0 ? step : ['poll', Object.fromEntries(offsets)];
+      };
+      return stepsOf(op).length === 0 ? op : { ...op, value: stepsOf(op).map(continued) };
+    },
+    observe: (event, context) => positions.observe(event, context),
+  };
 }
 
 /** Delay between the final polls, so that an unavailable system is not polled endlessly at one instant. */

@@ -4,6 +4,7 @@ import type { Generator } from '../src/core/generator/generator.ts';
 import { timeLimit } from '../src/core/generator/limits.ts';
 import { type Draft, operations } from '../src/core/generator/operations.ts';
 import { sleep } from '../src/core/generator/pace.ts';
+import type { Rebinding } from '../src/core/generator/rebound.ts';
 import { chain, phases, sequence } from '../src/core/generator/sequence.ts';
 import { eachThread } from '../src/core/generator/threads.ts';
 import { SECOND } from '../src/core/world/nanos.ts';
@@ -40,12 +41,24 @@ export const lease: Workload = {
   parameters: PARAMETERS,
   shapes: { leases: [1, 3, 8], ttl: ['2s', '4s'], renewals: [0.1, 0.3, 0.6] },
   generator: leaseOperations,
+  rebinding: grantedLeases,
   finale: (options) => phases(awaitExpiry(options), readFirstLease(options)),
   checkers({ parameters }) {
     const { grace, 'stale-renewals': staleRenewals } = parameters as Values;
     return [leaseChecker({ grace, staleRenewals }), stats()];
   },
 };
+
+/** Skips a script's operations on leases whose grant was not acknowledged. */
+function grantedLeases(): Rebinding {
+  const granted = new Set<unknown>();
+  return {
+    rebind: (op) => (op.f === 'grant' || granted.has(op.key) ? op : undefined),
+    observe({ type, f, key }) {
+      if (f === 'grant' && type === 'ok') granted.add(key);
+    },
+  };
+}
 
 function readFirstLease(options: WorkloadOptions): Generator {
   return readEverywhere(options, [{ f: 'exists', key: 1, value: null }]);

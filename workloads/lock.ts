@@ -2,6 +2,7 @@ import { stats } from '../checkers/any-run/stats.ts';
 import type { Key } from '../histories/op.ts';
 import type { Generator, Thread } from '../src/core/generator/generator.ts';
 import { operations } from '../src/core/generator/operations.ts';
+import type { Rebinding } from '../src/core/generator/rebound.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { checkersFor } from './guarantees/checkers-for.ts';
 import { readEverywhere } from './shared/final-reads.ts';
@@ -71,6 +72,7 @@ export const lock: Workload = {
       },
     };
   },
+  rebinding: currentTokens,
   finale: acquireEach,
   checkers: (options) => [...checkersFor('lock', options), stats()],
 };
@@ -81,6 +83,36 @@ function valuesOf({ parameters }: WorkloadOptions): ParameterValues<typeof PARAM
 
 function keyOf(i: number): Key {
   return `lock${i}`;
+}
+
+/** Gives a script's writes and releases the token that their client was granted, and skips them if it holds no such lock. */
+function currentTokens({ concurrency, guarantees }: WorkloadOptions): Rebinding {
+  const tokens = new Map<Thread, Map<Key | undefined, unknown>>();
+  // A reentrant lock may be granted to its holder, so release it first. But nothing else shows a double grant to a single client.
+  const releasesFirst = concurrency > 1 || guarantees.includes('fencing');
+  return {
+    prepare(op) {
+      const token = tokens.get(op.thread)?.get(op.key);
+      const isHeld = op.f === 'acquire' && token !== undefined;
+      return isHeld && releasesFirst ? { ...op, f: 'release', value: token } : undefined;
+    },
+    rebind(op) {
+      if (op.f === 'acquire') return op;
+      const token = tokens.get(op.thread)?.get(op.key);
+      if (token === undefined) return undefined;
+      return { ...op, value: op.f === 'write' ? { ...(op.value as object), token } : token };
+    },
+    observe({ process, type, f, key, value }) {
+      if (process === 'nemesis') return;
+      const thread = process % concurrency;
+      if (f === 'acquire' && type === 'ok') {
+        const { token = null } = (value ?? {}) as { readonly token?: number };
+        tokens.set(thread, (tokens.get(thread) ?? new Map()).set(key, token));
+      }
+      if (f === 'release') tokens.get(thread)?.delete(key);
+      if (type === 'info') tokens.delete(thread);
+    },
+  };
 }
 
 /** Acquires each lock once more. All leases have expired by now. */

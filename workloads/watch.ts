@@ -11,6 +11,7 @@ import type {
 } from '../histories/watch-operations.ts';
 import type { Generator, GeneratorContext } from '../src/core/generator/generator.ts';
 import { type Draft, operations } from '../src/core/generator/operations.ts';
+import type { Rebinding } from '../src/core/generator/rebound.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
@@ -73,6 +74,7 @@ export const watch: Workload = {
     compactions: [0, 0, 0.01],
   },
   generator: watchOperations,
+  rebinding: knownRevisions,
   finale(options) {
     const { stall, progress } = options.parameters as Values;
     return watchFinale(options, finalReads(options), { stall, probes: progress > 0 });
@@ -83,6 +85,21 @@ export const watch: Workload = {
     stats(),
   ],
 };
+
+/** Keeps a script's reads and compactions at revisions that exist, unless the system must reject future revisions. */
+function knownRevisions({ functions }: WorkloadOptions): Rebinding {
+  let newest = functions.includes('scan') ? Number.POSITIVE_INFINITY : 1;
+  return {
+    rebind(op) {
+      const hasRevision = (op.f === 'get' || op.f === 'compact') && typeof op.value === 'number';
+      return hasRevision ? { ...op, value: Math.min(op.value as number, newest) } : op;
+    },
+    observe({ type, value }) {
+      if (type === 'ok')
+        newest = Math.max(newest, (value as Partial<RevisionedResult> | null)?.revision ?? 0);
+    },
+  };
+}
 
 /** Reads every key on every node. */
 function finalReads(options: WorkloadOptions): Generator {

@@ -1,5 +1,6 @@
 import type { Checker } from '../../checkers/checker.ts';
 import type { Generator, Planned } from '../../src/core/generator/generator.ts';
+import type { Rebinding } from '../../src/core/generator/rebound.ts';
 import type { LivenessProperty, Promised } from '../../src/core/world/liveness.ts';
 import type { Nanos } from '../../src/core/world/nanos.ts';
 import type { AnyParameterValues, Parameters } from '../../src/core/world/parameters.ts';
@@ -46,6 +47,8 @@ export interface Workload {
   aroundClients?(options: WorkloadOptions): ((clients: Generator) => Generator) | undefined;
   /** Transforms operations invoked after healing, if they could otherwise hide damage from the faults. */
   afterHealing?(options: WorkloadOptions): ((operation: Planned) => Planned) | undefined;
+  /** Required if operations contain results of earlier operations. Without it, a shrunk script may blame a correct system. */
+  rebinding?(options: WorkloadOptions): Rebinding;
   /** Final reads, once everything is healed and settled. */
   finale(options: WorkloadOptions): Generator;
   /** The checkers for the resulting history. */

@@ -13,10 +13,11 @@ import { any } from '../../core/generator/choice.ts';
 import type { Generator } from '../../core/generator/generator.ts';
 import { type Load, LoadControl } from '../../core/generator/load-control.ts';
 import { sleep } from '../../core/generator/pace.ts';
+import { rebound } from '../../core/generator/rebound.ts';
 import { timeline } from '../../core/generator/timeline.ts';
 import { faultyNodes } from '../../core/spec/faulty-nodes.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
-import { nemesisMoves, type Script } from '../../core/spec/script.ts';
+import { nemesisMoves, type Script, type ScriptedOperation } from '../../core/spec/script.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { sitesOf } from '../../core/world/sites.ts';
@@ -49,7 +50,8 @@ export function planFor(
     ? steererOf(spec, world, cues, random)
     : undefined;
   // Keep the clients alive until the end, after the scripted operations run out.
-  const scripted = operations && any(timeline(operations), sleep(timeLimit + timeout + recovery));
+  const scripted =
+    operations && any(scriptedOperations(operations, resolved), sleep(timeLimit + timeout + recovery));
   const clients = countingChanges(
     continuedLater(resolved, scripted, liveness?.state),
     showsProgress(spec.workload),
@@ -111,6 +113,14 @@ function throughClientNodes(load: Load, nodes: readonly NodeId[]): Load {
     request: (node, ...rest) =>
       load.request(nodes.includes(node) ? node : nodes[turn++ % nodes.length]!, ...rest),
   };
+}
+
+function scriptedOperations(
+  operations: readonly ScriptedOperation[],
+  { workload, workloadOptions }: SystemTest,
+): Generator {
+  const rebinding = workload.rebinding?.(workloadOptions);
+  return rebinding === undefined ? timeline(operations) : rebound(timeline(operations), rebinding);
 }
 
 function scriptedFaults({ faults }: Script): Generator | null {

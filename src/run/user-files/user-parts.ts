@@ -17,7 +17,7 @@ export type Named = TestSelection & ModulePaths;
 
 /** A user-defined workload, for a system that serves the functions of a built-in workload. */
 export type UserWorkload = Pick<Workload, 'generator' | 'checkers'> &
-  Partial<Pick<Workload, 'about' | 'parameters' | 'checks' | 'afterHealing' | 'finale'>> & {
+  Partial<Pick<Workload, 'about' | 'parameters' | 'checks' | 'afterHealing' | 'rebinding' | 'finale'>> & {
     /**
      * The built-in workload whose functions it uses, such as `register` with read, write and cas; default:
      * the first that the system serves.
