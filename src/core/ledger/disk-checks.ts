@@ -58,6 +58,13 @@ const STRUCTURE = anyWord('head tail queue state role leader');
 const HANDED_OVER = anyWord('job task req request work op io aio cqe future outcome moved transferred bytes');
 const UNDOING = anyWord('undo roll rollback revert abort cancel');
 
+/** The words of a program that stops because a component is out of service, and of a step that such a component fails in. */
+const UNAVAILABLE = anyWord(
+  'unavailable unusable unhealthy closed (?:not|un)\\W?(?:initiali[sz]ed|available|open|started)',
+);
+const STARTING = anyWord('(?:re)?init(?:iali[sz]\\w+)? (?:re)?start(?:up|ing)? boot\\w* (?:re)?open(?:ing)?');
+const SEE_LOG = /\b(?:see|check) (?:the )?(?:\w+ )?(?:logs?|errors?|above)\b/i;
+
 /** Whether a disk error caused a stop. `possibly` excuses the stop, with a blind spot. */
 export type Causation = 'yes' | 'possibly' | 'no';
 
@@ -74,6 +81,22 @@ export function concernsDisk(check: FailedCheck, { wasFull = false, reaction }: 
   return !isUndoing && mayBeResult(check, reaction === 'immediate' || HANDED_OVER.test(wordsOf(statement)))
     ? 'possibly'
     : 'no';
+}
+
+/**
+ * Decides whether an exception or a panic without a cause only passes on a disk error that the program has just logged. Its message must
+ * be a sentence about a failure, and not a condition or a statement about the program's state.
+ */
+export function passesOnFailure(error: string, check: FailedCheck | undefined): Causation {
+  // The text before an exception is a log entry.
+  const message = check?.statement ?? /.*(?:Exception|Error): (.*)/.exec(error)?.[1] ?? '';
+  const words = wordsOf(message);
+  if (CONDITION.test(message) || !(FAILURE.test(words) || UNAVAILABLE.test(words) || SEE_LOG.test(message)))
+    return 'no';
+  const givesUp = SEE_LOG.test(message) || STARTING.test(words) || describesFailedWrite(message);
+  return givesUp && !/assert/i.test(error) && !UNDOING.test(wordsOf(check?.routine ?? ''))
+    ? 'yes'
+    : 'possibly';
 }
 
 /** Whether a check with unfamiliar names may test a result. If it `followsCall`, so may fields, calls and lengths. */

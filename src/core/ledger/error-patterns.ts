@@ -27,6 +27,15 @@ export function namesDiskError(text: string): boolean {
   return DISK_ERROR.test(text);
 }
 
+/** A logged error concerns an exit only if it is among this many last entries of the log. Indented lines, such as frames, do not count. */
+const RECENT_ENTRIES = 30;
+
+/** Whether a program has logged a disk error shortly before the end of its output. */
+export function endsAfterDiskError(output: string): boolean {
+  const entries = output.split(/\n(?=\S)/);
+  return entries.slice(-RECENT_ENTRIES).some(namesDiskError);
+}
+
 /** Whether a text reports heap corruption, an invalid memory access, or a runtime check that prevented such an access. */
 export function namesMemoryError(text: string): boolean {
   return MEMORY_ERROR.test(text);

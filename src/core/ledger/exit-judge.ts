@@ -3,7 +3,7 @@ import { lastLineText } from '../../../histories/recorded-texts.ts';
 import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { PermittedEnd } from '../world/process-deployment.ts';
 import { STOP_SIGNALS } from '../world/stop-rules.ts';
-import { type Causation, concernsDisk } from './disk-checks.ts';
+import { type Causation, concernsDisk, passesOnFailure } from './disk-checks.ts';
 import type { DiskExposure } from './disk-fault-log.ts';
 import { namesDiskError, namesMemoryError, namesProgrammingError } from './error-patterns.ts';
 import { failedCheckIn } from './failed-checks.ts';
@@ -16,6 +16,8 @@ export interface Exit {
   readonly error: string;
   /** The log lines that show what went wrong. */
   readonly log?: readonly string[] | undefined;
+  /** Whether it has logged a disk error shortly before, which may be too far up for `log`. */
+  readonly hasLoggedDiskError?: boolean | undefined;
   /** Set if the world saw that `error` is an uncaught exception. */
   readonly thrown?: { readonly at?: string | null; readonly isDiskError?: boolean } | undefined;
   /** Whether the fatal signal came from the process's parent, or from an earlier ancestor. */
@@ -99,9 +101,14 @@ function followsFromDiskError(
   if (isMemoryError(exit)) return 'no';
   if (thrown?.isDiskError) return 'yes';
   const check = ignoresFailedChecks || namesProgrammingError(error) ? undefined : failedCheckIn(error, log);
-  if (check !== undefined && isRecent)
-    return FATAL_LEVEL.test(error) && namesDiskError(error) ? 'yes' : concernsDisk(check, disk);
-  if (!isStopOnError(exit, isRecent)) return 'no';
+  const mayPassOn = isRecent && exit.hasLoggedDiskError && disk.reaction !== 'unrelated';
+  const asLogged = mayPassOn && !namesProgrammingError(error) ? passesOnFailure(error, check) : 'no';
+  if (asLogged === 'yes') return asLogged;
+  if (check !== undefined && isRecent) {
+    const causation = FATAL_LEVEL.test(error) && namesDiskError(error) ? 'yes' : concernsDisk(check, disk);
+    return causation === 'no' ? asLogged : causation;
+  }
+  if (!isStopOnError(exit, isRecent)) return asLogged;
   return exit.code === 0 && ![error, ...log].some(namesDiskError) ? 'possibly' : 'yes';
 }
 

@@ -2,6 +2,7 @@ import { constants } from 'node:os';
 import { type ExcuseFields, excuseFields, fatalSignalOf } from '../../../histories/excuses.ts';
 import { DIAGNOSIS, lastLineText, REFUSED_CALLS } from '../../../histories/recorded-texts.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { endsAfterDiskError } from '../../core/ledger/error-patterns.ts';
 import { type Circumstances, judgeExit } from '../../core/ledger/exit-judge.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { bugReportIn } from './bug-report.ts';
@@ -25,6 +26,8 @@ export interface UnexpectedExit {
   readonly frames?: readonly string[] | undefined;
   /** The log lines that show what went wrong. */
   readonly log: readonly string[];
+  /** See `Exit`. */
+  readonly hasLoggedDiskError?: boolean | undefined;
   /** For a traced process, the system calls that Momus has refused it. */
   readonly refused?: readonly string[] | undefined;
   /** Whether a fault has recently killed another process of its node. */
@@ -89,13 +92,18 @@ const SILENT_SIGNALS = ['SIGKILL', 'SIGSEGV', 'SIGBUS', 'SIGTERM', 'SIGINT', 'SI
 const FAULT_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGFPE'];
 
 /** Matches the report of a shell or a signal handler, which is the same for unrelated crashes. */
-const SIGNAL_REPORT = /Segmentation fault|\bSIG(?:SEGV|BUS|FPE)\b|\b(?:got|caught|received|fatal|by) signal:? \(?\d|fatal error has been detected/i;
+const SIGNAL_REPORT =
+  /Segmentation fault|\bSIG(?:SEGV|BUS|FPE)\b|\b(?:got|caught|received|fatal|by) signal:? \(?\d|fatal error has been detected/i;
 
 /** How a process has ended, with its top frames if the world could observe them. */
 type End = Pick<UnexpectedExit, 'process' | 'code' | 'signal' | 'frames'>;
 
 /** Determines why a process exited, from its output since its start. */
-export function unexpectedExit({ frames, ...end }: End, output: string): UnexpectedExit {
+export function unexpectedExit(end: End, output: string): UnexpectedExit {
+  return { ...withCause(end, output), ...(endsAfterDiskError(output) && { hasLoggedDiskError: true }) };
+}
+
+function withCause({ frames, ...end }: End, output: string): UnexpectedExit {
   const execFailure = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(output)?.[1];
   if (execFailure !== undefined) return { ...end, error: `cannot execute ${execFailure}`, log: [] };
   const diagnosis = diagnosisIn(output);
@@ -116,8 +124,15 @@ export function unexpectedExit({ frames, ...end }: End, output: string): Unexpec
     const formerError = report?.formerMessage ?? message;
     if (error === undefined) {
       // A report has the same frames in every world. In a stripped program, only the tracer has any.
-      const named = report && (report.frames.length > 0 ? report.frames : message.startsWith('crashed by') ? frames : undefined);
-      return { ...end, ...(named?.length ? { frames: named, formerError } : site), error: message, log: lines };
+      const named =
+        report &&
+        (report.frames.length > 0 ? report.frames : message.startsWith('crashed by') ? frames : undefined);
+      return {
+        ...end,
+        ...(named?.length ? { frames: named, formerError } : site),
+        error: message,
+        log: lines,
+      };
     }
     const log = lines.some((line) => line.includes(error)) ? lines : [error, ...lines];
     return { ...end, error, formerError, log };

@@ -251,7 +251,7 @@ export class TracedHost implements Machine {
       },
       onEnd: (code) => {
         exitCode = code;
-        const { error, formerError, frames, log } = unexpectedExit(
+        const { error, formerError, frames, log, hasLoggedDiskError } = unexpectedExit(
           { process: job.name, code, signal: null, frames: crashFramesOf(job, code) },
           printed,
         );
@@ -262,7 +262,7 @@ export class TracedHost implements Machine {
           const diedWithContainer =
             code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
           const why = diedWithContainer && !isFirst ? { excuse: CONTAINER_ENDED } : {};
-          const cause = { error: why.excuse?.text ?? error, formerError, frames, log };
+          const cause = { error: why.excuse?.text ?? error, formerError, frames, log, hasLoggedDiskError };
           listener.onEnd(host, running, {
             code,
             printed: cause,

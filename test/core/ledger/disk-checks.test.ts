@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { DiskExposure } from '../../../src/core/ledger/disk-fault-log.ts';
 import { judgeExit } from '../../../src/core/ledger/exit-judge.ts';
 import { unexpectedExit } from '../../../src/worlds/servers/unexpected-exit.ts';
 
@@ -129,4 +130,34 @@ test.each([
   expect(excuses.map((excuse) => (excuse ? (excuse.isDoubtful ? 'doubtful' : 'excused') : 'crash'))).toEqual(
     expected,
   );
+});
+
+const LOGGED_FAR_UP = `java.io.IOException: Input/output error${'\n\tat db.Log.save(Log.java:9)'.repeat(40)}\nno storage\n`;
+const thrown = (exception: string) => `${exception}\n\tat db.Node.init(Node.java:9)`;
+const illegalState = (message: string) => thrown(`java.lang.IllegalStateException: ${message}`);
+const uncaught = (exception: string) => thrown(`Exception in thread "main" java.lang.${exception}`);
+
+test.each([
+  [illegalState('Fail to init node, please see the logs to find the reason.'), 'excused'],
+  [uncaught('RuntimeException: could not start the server'), 'excused'],
+  [go('node failed to start'), 'excused'],
+  [illegalState('cannot find entry 7'), 'doubtful'],
+  [uncaught('RuntimeException: the node is unavailable'), 'doubtful'],
+  [uncaught('AssertionError: failed to start'), 'doubtful'],
+  [illegalState('two leaders in term 3'), 'crash'],
+  [illegalState('cannot advance: index > last'), 'crash'],
+  [uncaught('NullPointerException: cannot start'), 'crash'],
+])('after a logged disk error, %j is %s', (stop, expected) => {
+  const judge = (output: string, exposure: DiskExposure = {}) => {
+    const exit = unexpectedExit({ process: 'server', code: 1, signal: null }, `${output}\n`);
+    const excuse = judgeExit(exit, { disk: { error: { text: 'EIO', age: 0 }, ...exposure } });
+    return excuse ? (excuse.isDoubtful ? 'doubtful' : 'excused') : 'crash';
+  };
+  expect(judge(LOGGED_FAR_UP + stop)).toBe(expected);
+  expect([
+    judge(stop),
+    judge(LOGGED_FAR_UP + 'INFO served\n'.repeat(40) + stop),
+    judge(LOGGED_FAR_UP + stop, { reaction: 'unrelated' }),
+    judge(LOGGED_FAR_UP + stop, { error: { text: 'EIO', age: 20e9 } }),
+  ]).toEqual(Array(4).fill('crash'));
 });

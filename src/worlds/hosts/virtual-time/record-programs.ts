@@ -91,7 +91,7 @@ function crashOf(
     // Without an exception, the output is the only evidence of the cause.
     const log = printed?.log ?? run.outputs.lastLines()[node] ?? [];
     const why = printed?.error ?? `ended with exit code ${code}`;
-    const excuse = judgeExit({ code, error: why, log }, circumstances);
+    const excuse = judgeExit({ ...printed, code, error: why, log }, circumstances);
     const value = {
       process,
       code,

@@ -43,6 +43,7 @@ export interface ProcessEnd {
     readonly frames?: readonly string[] | undefined;
     readonly formerError?: string | undefined;
     readonly log: readonly string[];
+    readonly hasLoggedDiskError?: boolean | undefined;
   };
   /** The unsupported API that caused the exit. */
   readonly unsupported?: string;
