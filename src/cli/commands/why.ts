@@ -6,6 +6,7 @@ import { replay } from '../../debug/why/replay.ts';
 import { inevitableText } from '../../report/inevitable.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { trailText } from '../../report/trail/trail-text.ts';
+import { hasCurrentReads } from '../../run/judging/continuation.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
 import { expectSearch } from '../../run/snapshots/use.ts';
@@ -55,6 +56,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const trail = replayed.trail();
   if (trail !== undefined) writeTrail(folder!, trail);
 
+  const readsAreCurrent = resolved.kind === 'system' && hasCurrentReads(resolved);
   const pool = (isFromSnapshot ? snapshotPoolOf : poolOf)(flags.threads);
   const budget = new RunBudget(time);
   const progress = () => {
@@ -63,7 +65,14 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
     return `${counted(done, 'branch')} tried, ${done === 0 ? 'at most' : 'about'} ${formatRoughDuration(timeLeft)} left`;
   };
   const { result, interrupted } = await withPool(pool, progress, terminal, () =>
-    findCause(outcome, history, turns, { pool, budget, readyAt, needsWholeRun, culprit: trail?.culprit }),
+    findCause(outcome, history, turns, {
+      pool,
+      budget,
+      readyAt,
+      needsWholeRun,
+      readsAreCurrent,
+      culprit: trail?.culprit,
+    }),
   );
   const isPartial = interrupted || (budget.affords(result.runs) === 0 && result.removal === undefined);
   const inevitability = { ...result, ...(isPartial && { isPartial, runs: pool.runsDone }) };

@@ -25,6 +25,8 @@ export interface CauseOptions {
   readonly budget?: RunBudget | undefined;
   readonly readyAt?: FailedRun['readyAt'];
   readonly needsWholeRun?: FailedRun['needsWholeRun'];
+  /** See `violationOf`. */
+  readonly readsAreCurrent?: boolean | undefined;
   /** The fault that destroyed the lost data, where that is known. */
   readonly culprit?: { readonly kind: string; readonly time: Nanos } | undefined;
 }
@@ -38,13 +40,13 @@ export async function findCause(
   outcome: FailedRun['outcome'],
   history: History,
   turns: Turns,
-  { pool, budget, readyAt, needsWholeRun, culprit }: CauseOptions,
+  { pool, budget, readyAt, needsWholeRun, readsAreCurrent, culprit }: CauseOptions,
 ): Promise<Inevitability> {
   throwIfModuleMissing(outcome);
-  const violation = violationOf(outcome.verdicts, history);
+  const violation = violationOf(outcome.verdicts, history, readsAreCurrent);
   const trial = trialSpecOf({ outcome, history, readyAt, needsWholeRun }, violation);
   const branches = new Branches(trial, violation, pool, budget);
-  const removal = new FaultRemoval(scriptedFaults(outcome, history), violation.shown, (faults, at) =>
+  const removal = new FaultRemoval(scriptedFaults(outcome, history), violation.latestCause, (faults, at) =>
     branches.failWith(faults, at),
   );
   const testSuspect = async (suspect: CauseOptions['culprit']) => {
@@ -65,7 +67,8 @@ export async function findCause(
     runs: branches.count,
   });
 
-  const [likeliest] = relevantFaults(violation.anomaly, history, exactSpansOf(history)).spans;
+  const { spans } = relevantFaults(violation.anomaly, history, exactSpansOf(history));
+  const likeliest = spans.find(({ begin }) => begin <= violation.latestCause);
   const isLoss = likeliest !== undefined && destroysData(likeliest.kind) && isCertainLoss(violation, history);
   const dataLossResult = await testSuspect(
     culprit ?? (isLoss ? { kind: likeliest.kind, time: likeliest.begin } : undefined),

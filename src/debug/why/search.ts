@@ -40,7 +40,7 @@ export async function findTurn(
   turns: Turns,
   branches: Branches,
 ): Promise<Inevitability> {
-  const candidates = turns.until(violation.shown, violation.complete);
+  const candidates = turns.until(violation.noticed, violation.complete);
   const suspicion = new Suspicion(
     [ALWAYS, ...candidates.map(({ weight }) => weight)],
     [0, ...candidates.map(({ happening }) => happening.time)].map(

@@ -1,8 +1,11 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
+import { propertyOf } from '../../../checkers/glossary/anomalies.ts';
 import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
+import { INFO } from '../../../histories/op.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { decisiveEvents } from '../../report/decisive-events.ts';
+import { lostWriteOf } from '../../report/lost-write.ts';
 import { crashesFirst, eventOf, violationTime } from '../../report/violation-time.ts';
 import { anomaliesShowing, type Failure, firstFailureOf } from '../../search/shrink/same-failure.ts';
 
@@ -14,6 +17,12 @@ export interface Violation extends Failure {
   readonly complete: Nanos;
   /** The time of the violation, as reports give it. A write may be lost long after it was acknowledged. */
   readonly shown: Nanos;
+  /**
+   * The time at which clients first saw wrong results: `shown` without the wait for timeouts, or the first read that missed a lost write.
+   */
+  readonly noticed: Nanos;
+  /** The last time at which a fault can have caused it. */
+  readonly latestCause: Nanos;
   readonly anomaly: Anomaly;
   /** The time window in which another run's counterexample must complete to count as the same violation. `after` is exclusive. */
   readonly period: { readonly after: Nanos; readonly until: Nanos };
@@ -22,8 +31,15 @@ export interface Violation extends Failure {
 /** How much later a branch may show the violation and still match, since the operations that reveal it are random. */
 export const LATER: Nanos = 2 * SECOND;
 
-/** The violation that a run's reports show first. */
-export function violationOf(verdicts: readonly Verdict[], history: History): Violation {
+/**
+ * The violation that a run's reports show first. If `readsAreCurrent`, the first read that misses a lost write is a violation already.
+ * Otherwise that read may only be stale, and a later fault may destroy the write.
+ */
+export function violationOf(
+  verdicts: readonly Verdict[],
+  history: History,
+  readsAreCurrent = false,
+): Violation {
   const failure = firstFailureOf({ verdicts: verdicts.toSorted(crashesFirst) });
   const counterexamples = counterexamplesOf(failure, verdicts, history);
   const first = counterexamples[0]!;
@@ -32,7 +48,22 @@ export function violationOf(verdicts: readonly Verdict[], history: History): Vio
     .map(({ complete }) => complete)
     .filter((time) => time < first.complete - LATER);
   const until = isFinalCheck(first.anomaly, history) ? Number.POSITIVE_INFINITY : first.complete + LATER;
-  return { ...failure, ...first, period: { after: Math.max(-1, ...earlier), until } };
+  const evident = evidentAt(first.anomaly, history) ?? first.shown;
+  const noticed = Math.min(evident, lostWriteOf(first.anomaly, history)?.missed ?? evident);
+  const period = { after: Math.max(-1, ...earlier), until };
+  return { ...failure, ...first, noticed, latestCause: readsAreCurrent ? noticed : evident, period };
+}
+
+/** When a counterexample of operations was complete. An indeterminate operation counts from its start, since its timeout shows nothing. */
+function evidentAt(anomaly: Anomaly, history: History): Nanos | undefined {
+  const { kind, ops, observations } = anomaly;
+  if (ops.length === 0 || observations || eventOf(anomaly, history) !== undefined) return undefined;
+  if (propertyOf(kind) === 'liveness') return undefined;
+  const decisive = ops.map((i) => {
+    const [begin, end] = [Math.min(i, history.pair[i]!), Math.max(i, history.pair[i]!)];
+    return history.time[history.type[end] === INFO && begin >= 0 ? begin : end]!;
+  });
+  return decisive.reduce((last, time) => Math.max(last, time));
 }
 
 /**

@@ -9,6 +9,9 @@ import { backlogOf } from '../perform/liveness/backlog.ts';
 import { convergenceCheckers } from '../perform/liveness/convergence-rules.ts';
 import { mayBeLag } from './late-replicas.ts';
 
+/** The name of the verdict that says whether recovery was verified. */
+export const RECOVERY = 'recovery';
+
 /** Makes a checker judge a history up to its final reads. With `test`, it then also judges the safety of the whole history. */
 export function withContinuation(checker: Checker, test?: SystemTest): Checker {
   return {
@@ -39,11 +42,12 @@ function isDefinite(anomaly: Anomaly, name: string, test: SystemTest, { hasFinal
   if (!mayBeLag(anomaly)) return true;
   // The recovery check waits for deliveries and for convergence, and reports them itself.
   if (backlogOf(test.workload.name, true) !== undefined) return false;
-  const { workload, workloadOptions } = test;
-  const isCurrent = claimsLinearizability(
-    guaranteesFor(workload.like ?? workload.name, workloadOptions.guarantees),
-  );
-  if (isCurrent && Object.hasOwn(ANOMALIES, anomaly.kind)) return true;
+  if (hasCurrentReads(test) && Object.hasOwn(ANOMALIES, anomaly.kind)) return true;
   if (convergenceCheckers(test).some((other) => other.name === name)) return false;
   return hasFinalReads || anomaly.kind === 'lost-update';
+}
+
+/** Whether every read must see the updates that were acknowledged before it began. */
+export function hasCurrentReads({ workload, workloadOptions }: SystemTest): boolean {
+  return claimsLinearizability(guaranteesFor(workload.like ?? workload.name, workloadOptions.guarantees));
 }

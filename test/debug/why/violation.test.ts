@@ -35,3 +35,45 @@ test('a run that failed because a package was missing has no moment to look for'
   expect(() => throwIfModuleMissing(missing)).toThrow('"express" is missing');
   expect(() => throwIfModuleMissing(outcomeOf('AssertionError: 1 == 2'))).not.toThrow();
 });
+
+/** The times of a violation whose counterexample consists of the operations at `ops`. Each operation is `[f, result, type, start, end]`. */
+function timesOf(
+  kind: string,
+  ops: number[],
+  operations: [string, unknown, 'ok' | 'info', number, number][],
+  readsAreCurrent: boolean,
+) {
+  const events = operations.flatMap(([f, value, type, start, end], process) => [
+    { process, f, type: 'invoke' as const, value: f === 'read' ? null : value, time: start },
+    { process, f, type, value, time: end },
+  ]);
+  const history = historyOf(events.toSorted((a, b) => a.time - b.time));
+  const anomaly = { kind, message: '', ops: ops.map((process) => history.process.lastIndexOf(process)) };
+  const verdict = { checker: 'set-full', valid: false, anomalies: [anomaly], counts: {}, vacuous: [] };
+  const { shown, noticed, latestCause } = violationOf([verdict as never], history, readsAreCurrent);
+  return { shown, noticed, latestCause };
+}
+
+test.each([
+  [true, 40],
+  [false, 100],
+])(
+  'if reads are current (%s), no fault after the first miss has caused a loss',
+  (areCurrent, latestCause) => {
+    const operations: Parameters<typeof timesOf>[2] = [
+      ['add', 50, 'ok', 10, 20],
+      ['read', [], 'ok', 30, 40],
+      ['read', [], 'ok', 90, 100],
+    ];
+    expect(timesOf('lost', [0, 2], operations, areCurrent)).toEqual({ shown: 100, noticed: 40, latestCause });
+  },
+);
+
+test('no fault during the wait for a timeout has caused an earlier wrong result', () => {
+  const operations: Parameters<typeof timesOf>[2] = [
+    ['write', 1, 'info', 10, 100],
+    ['read', 1, 'ok', 20, 30],
+    ['read', null, 'ok', 40, 50],
+  ];
+  expect(timesOf('stale-read', [0, 1, 2], operations, false)).toMatchObject({ shown: 100, latestCause: 50 });
+});
