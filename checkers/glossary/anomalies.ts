@@ -180,6 +180,7 @@ const NON_TRANSACTIONAL = {
   disagreement: 'nodes reported different values for one key of an assertion',
   decrease: 'a node reported a lower value than before, although an assertion says that it only increases',
   'forbidden-line': 'a server logged a line that its module forbids',
+  diverged: 'replicas contradict each other, such as by storing one entry at different positions',
   divergence: 'replicas that received the same updates have different states',
   unconverged: 'replicas did not converge in time after updates and faults had ended',
   'lost-update': 'an acknowledged update is in no replica, though nothing replaced it',

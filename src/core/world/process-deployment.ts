@@ -289,8 +289,14 @@ export interface ProcedureSteps extends Pick<MaintenanceStep, 'nodes' | 'random'
 /** A consistency check that the server provides, such as a comparison of the replicas' hashes. */
 export interface IntegrityCheck {
   readonly about: string;
-  /** Returns a description of the violation, or null for a pass. A rejection is a blind spot. */
-  check(nodes: readonly NodeLocation[], cluster: Pick<Cluster, 'run'>): Promise<string | null>;
+  /**
+   * Returns a description of the violation, or null for a pass. `{ diverged }` describes replicas that contradict each other, so that
+   * catching up cannot make them equal. A rejection is a blind spot.
+   */
+  check(
+    nodes: readonly NodeLocation[],
+    cluster: Pick<Cluster, 'run'>,
+  ): Promise<string | { readonly diverged: string } | null>;
 }
 
 /** A program that a server needs, and how to get it. */

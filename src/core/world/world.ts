@@ -75,6 +75,8 @@ export interface IntegrityResult {
   readonly name: string;
   /** A description of the violation; absent after a pass. */
   readonly violation?: string;
+  /** Set if the violation is that replicas contradict each other. */
+  readonly hasDiverged?: true;
   /** Why the check could not be completed. */
   readonly error?: string;
 }

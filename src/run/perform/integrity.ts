@@ -4,21 +4,26 @@ import { printable } from '../../core/text/in-quotes.ts';
 import { CORRUPTION, type IntegrityResult, type World } from '../../core/world/world.ts';
 import type { Monitor } from './monitor.ts';
 
-/**
- * Runs the integrity checks of a world's servers after the final reads, and collects the corruption that maintenance operations report.
- * The results of the final checks are not part of the history. `retry` repeats them if a check could not be completed, for example
- * because a replica was still catching up.
- */
-export function integrityOf({ checkIntegrity }: World): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & {
+export interface Integrity extends Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> {
+  /** Whether a final check has found a violation. */
+  hasFailed(): boolean;
+  /** Repeats the checks that could not be completed, for example because a replica was still catching up. */
   retry(): Promise<void>;
   verdicts(): Verdict[];
-} {
+}
+
+/**
+ * Runs the integrity checks of a world's servers after the final reads, and collects the corruption that maintenance operations report.
+ * The results of the final checks are not part of the history.
+ */
+export function integrityOf({ checkIntegrity }: World): Integrity {
   let results: readonly IntegrityResult[] | undefined;
   const corruptions: Op[] = [];
   return {
     async afterFinale() {
       results = await checkIntegrity?.();
     },
+    hasFailed: () => results?.some(({ violation }) => violation !== undefined) === true,
     async retry() {
       if (!results?.some(({ error }) => error !== undefined)) return;
       const later = await checkIntegrity!();
@@ -43,12 +48,12 @@ export function integrityVerdict(
   results: readonly IntegrityResult[],
   corruptions: readonly Op[] = [],
 ): Verdict {
-  const failed = results.flatMap(({ name, violation }) =>
+  const failed = results.flatMap(({ name, violation, hasDiverged }) =>
     violation === undefined
       ? []
       : [
           {
-            kind: 'corrupt-state',
+            kind: hasDiverged ? 'diverged' : 'corrupt-state',
             subtype: name,
             message: printable(`The integrity check "${name}" failed: ${violation}`),
             ops: [],

@@ -160,7 +160,7 @@ async function performHere(
   const { world: sabotaged, saboteur } = sabotagedWorld(bare, sabotageOf(spec));
 
   const integrity = integrityOf(bare);
-  const liveness = livenessOf(resolved, bare, variation, integrity.retry);
+  const liveness = livenessOf(resolved, bare, variation, integrity);
   const { state } = liveness;
   const clients = new ClientProblems();
   const monitors: Monitor[] = [

@@ -57,6 +57,8 @@ const STALE_KINDS: ReadonlySet<string> = new Set([
   'revision-order',
 ] satisfies AnomalyName[]);
 
+const FAILED_INTEGRITY: ReadonlySet<string> = new Set(['corrupt-state', 'diverged'] satisfies AnomalyName[]);
+
 /** Anomaly kinds that each break one rule of a protocol, so that the kind alone identifies a bug. */
 const SPECIFIC_KINDS =
   /^(hung-shutdown|watch-.*|early-progress|progress-order|wrong-previous|wrong-compaction|future-revision|lock-without-lease|lease-revived|livelock|forbidden-line|race|half-done|unhandled-conflict|(early|late)-expiry)$/;
@@ -80,7 +82,7 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
   // The most frequent crash is part of the IDs of its consequences.
   const [crash] = crashes.toSorted((a, b) => timesOf(b) - timesOf(a));
   const findOutageCause = () =>
-    [...found.values()].find(({ key, anomalies }) => key === LOSS || anomalies[0].kind === 'corrupt-state');
+    [...found.values()].find(({ key, anomalies }) => key === LOSS || FAILED_INTEGRITY.has(anomalies[0].kind));
   return [...found.values()].map(({ isLiveness, ...symptom }) => {
     const {
       key,
@@ -94,7 +96,11 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
       crashes.find(({ anomalies }) => anomalies.some(({ ops }) => ops[0] === anomaly.restartAfter));
     if (origin) return { ...symptom, restartsAfter: origin.key };
     // Once replicas have lost data or diverged, reads, transactions, watches and integrity checks all show it.
-    const showsLoss = key === STALENESS || key === ISOLATION || /^(watch-|corrupt-state$)/.test(anomaly.kind);
+    const showsLoss =
+      key === STALENESS ||
+      key === ISOLATION ||
+      anomaly.kind.startsWith('watch-') ||
+      FAILED_INTEGRITY.has(anomaly.kind);
     // A system that has lost its data may serve nothing any more.
     const cause =
       anomaly.kind.startsWith('never-') || anomaly.kind === 'unresponsive' ? findOutageCause() : undefined;
@@ -170,6 +176,9 @@ function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader
     return { key: `failed ${message} ${sourceLine(at).replace(/\s+/g, '')}`, isSpecific: false };
   }
   const name = subtype === undefined ? kind : `${kind} ${subtype}`;
+  // The description identifies the bug, without the positions that follow it.
+  if (kind === 'diverged')
+    return { key: `${name} ${normalized(error.split(/[;:] /)[0]!)}`, isSpecific: true };
   const key = familyOf(anomaly, verdict) ?? (conflict === undefined ? name : `${name} on ${conflict}`);
   return { key, isSpecific: SPECIFIC_KINDS.test(kind) };
 }

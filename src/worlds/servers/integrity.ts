@@ -26,8 +26,10 @@ export async function checkIntegrity(
   for (const [name, check] of Object.entries(checks)) {
     try {
       const violation: unknown = await within(CHECK_TIMEOUT_MS, () => check.check(nodes, cluster));
+      const diverged = propertyOf(violation, 'diverged');
       if (violation === null) results.push({ name });
       else if (typeof violation === 'string') results.push({ name, violation });
+      else if (typeof diverged === 'string') results.push({ name, violation: diverged, hasDiverged: true });
       else results.push({ name, error: `it returned ${typeof violation}, but must return a text or null` });
     } catch (error) {
       const text = thrownBy(error).error;

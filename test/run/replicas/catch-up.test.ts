@@ -17,6 +17,13 @@ test('a replica that only a further write cures never caught up', async () => {
   expect((await runStore('', input, 'idle')).anomalies).toMatchObject([{ kind: 'never-caught-up' }]);
 });
 
+test.each(['diverged', 'shifted'])(
+  'a replica that disagrees has diverged, and does not lag: %s',
+  async (variant) => {
+    expect((await run(variant)).anomalies).toMatchObject([{ kind: 'diverged', subtype: 'replicas' }]);
+  },
+);
+
 test('a slow replica passes, and the integrity check that it had delayed is repeated', async () => {
   const { outcome, blindSpots } = await run('slow');
   expect(outcome.valid).toBe(true);

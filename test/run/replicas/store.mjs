@@ -12,12 +12,20 @@ export const system = {
       number === 2 && (variant === 'idle' ? !isCured : variant !== 'slow' || performance.now() < 30_000);
     // The variant `idle` catches up only when a write follows a pause.
     let isCured = false;
+    let checkedAt;
     const catchUp = {
       caughtUp: async (node) => (variant === 'mistyped' ? node.status.lag === 0 : !isLagging(node)),
       integrity: {
         replicas: {
           about: 'compares the replicas',
-          check: async (nodes) => (nodes.some(isLagging) ? Promise.reject(new Error('n2 lags')) : null),
+          async check(nodes) {
+            // The variant `shifted` looks like a laggard until the recovery check has written.
+            checkedAt ??= log.length;
+            if (variant === 'diverged' || (variant === 'shifted' && log.length > checkedAt))
+              return { diverged: 'n2 has skipped an entry' };
+            if (nodes.some(isLagging)) throw new Error('n2 lags');
+            return null;
+          },
         },
       },
     };
@@ -32,10 +40,13 @@ export const system = {
       defaults: { rate: 10, concurrency: 1, timeLimit: 1e9, settle: 0 },
       processes: () => [{ name: 'idle', command: ['node', '-e', 'setInterval(() => {}, 1e9)'] }],
       ready: async () => true,
-      ...(['stuck', 'idle', 'slow', 'mistyped'].includes(variant) && catchUp),
+      ...(['stuck', 'idle', 'slow', 'mistyped', 'diverged', 'shifted'].includes(variant) && catchUp),
       newClient: () => ({
         async open() {},
         async invoke({ f, key, value }) {
+          // The variant `starved` serves nothing after its first write until the faults are over, and `dead` never again.
+          const isDown = variant === 'dead' || (variant === 'starved' && performance.now() < 15_000);
+          if (isDown && log.length > 0) return { type: 'fail', error: 'no leader' };
           if (f !== 'read') {
             if (variant !== 'lossy' || log.length < 1) log.push({ key, value });
             if (performance.now() - lastWriteAt > 5000) [isDormant, isCured] = [false, true];

@@ -4,6 +4,7 @@ import { MODULE_ERROR } from '../../../core/errors/module-error.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Laggard } from '../../../core/world/world.ts';
+import type { Integrity } from '../integrity.ts';
 import type { Monitor } from '../monitor.ts';
 import type { Liveness } from './liveness.ts';
 
@@ -23,18 +24,20 @@ interface Lag {
 /**
  * Demands that every node passes the deployment's `caughtUp`, both `before` and `after` the recovery check: its updates may cure a stuck
  * replica, or expose a stopped one. Both results are reported afterwards, since an outage is the better finding.
+ * So is a failed integrity check: a replica with wrong data fails `caughtUp` without lagging.
  */
 export function catchUpWatch(
   { state, bound, doubts }: Liveness,
   findLaggards: () => Promise<readonly Laggard[]>,
-  onCaughtUp: () => Promise<void>,
+  integrity: Integrity,
 ): { readonly before: Monitor; readonly after: Monitor } {
   const excuseFor = (laggards: readonly Laggard[]): string | undefined =>
     (bound.isRequired ? state.excuses.reasonBesidesCrashes : state.excuses.reason) ??
     (laggards.every(({ node }) => state.excuses.possiblyRemoved.has(node))
       ? 'a delayed request may have removed them'
       : undefined);
-  const hasEnded = (): boolean => state.isStuck || state.isDown || state.hasFailed || doubts.isUndecided;
+  const hasEnded = (): boolean =>
+    state.isStuck || state.isDown || state.hasFailed || doubts.isUndecided || integrity.hasFailed();
 
   /** With `isFirst`, it leaves busy servers to the recovery check, which ends a livelock early. */
   async function awaitLaggards(isFirst: boolean): Promise<Lag | undefined> {
@@ -83,9 +86,10 @@ export function catchUpWatch(
         // An excuse matters only if the node is still behind.
         const lag =
           idleLag !== undefined && idleLag.excuse === undefined ? idleLag : await awaitLaggards(false);
-        if (lag !== undefined) return report(lag);
-        await bound.restarts.finish();
-        await onCaughtUp();
+        if (lag === undefined) await bound.restarts.finish();
+        // The updates of the recovery check may show that a laggard has diverged.
+        await integrity.retry();
+        if (lag !== undefined && !integrity.hasFailed()) report(lag);
       },
     },
   };

@@ -1,6 +1,7 @@
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { Variation } from '../../../core/spec/variation.ts';
 import { isSimulated, type World } from '../../../core/world/world.ts';
+import type { Integrity } from '../integrity.ts';
 import type { Monitor } from '../monitor.ts';
 import { catchUpWatch } from './catch-up-watch.ts';
 import { Doubts } from './doubts.ts';
@@ -21,7 +22,7 @@ export function livenessOf(
   test: SystemTest,
   world: World,
   variation: Variation,
-  onCaughtUp: () => Promise<void>,
+  integrity: Integrity,
 ): Liveness & { readonly monitors: readonly Monitor[] } {
   const state = new RunState(test, world, variation);
   const bound = new RecoveryBound(state);
@@ -29,9 +30,7 @@ export function livenessOf(
   const health = isSimulated(world.kind) || test.mustRecover ? world.health : undefined;
   const stuckWatch = health && new StuckWatch(liveness, health);
   const catchUp =
-    health?.laggards && !variation.isControl
-      ? catchUpWatch(liveness, health.laggards, onCaughtUp)
-      : undefined;
+    health?.laggards && !variation.isControl ? catchUpWatch(liveness, health.laggards, integrity) : undefined;
   const monitors = [
     bound,
     health && new MemberWatch(liveness, health),

@@ -56,8 +56,7 @@ export function natsDeployment({ workload, parameters }: DeployOptions): Process
     // See "reset disk/state protection" in the release notes of 2.12. Earlier versions can lose writes.
     toleratesWipes: true,
     caughtUp: (node, { nodes }) => hasCaughtUp(node, nodes, stream),
-    // Do not compare the replicas of a work queue, because they remove acknowledged messages independently.
-    integrity: { ...integrityOf(stream), ...(!queue && { 'equal-replicas': equalReplicas(stream) }) },
+    integrity: { ...integrityOf(stream), 'equal-replicas': equalReplicas(stream, { isQueue: queue }) },
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) => new NatsClient(context, parameters as Settings),
     // The dumps compare the replicas.

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { ask } from '../shared/http.ts';
 import { type IntegrityCheck, type NodeLocation, thrownBy } from '../toolkit.ts';
 import { request } from './maintenance.ts';
@@ -12,6 +13,8 @@ const RETRY_DELAY = 1_000;
 interface StreamState {
   readonly messages: number;
   readonly last_seq: number;
+  /** The time that the leader gave the last message. It identifies that message on every replica. */
+  readonly last_ts?: string;
 }
 
 interface Replica extends StreamState {
@@ -27,13 +30,14 @@ interface JszResponse {
 
 /**
  * Checks that all replicas of a stream agree. Clients read only from the leader, so they would notice a follower's data
- * loss only after that follower is elected. `pause` is the time between comparisons, in ms.
+ * loss only after that follower is elected. The replicas of a work queue remove acknowledged messages independently, so their messages
+ * are not counted. `pause` is the time between comparisons, in ms.
  */
-export function equalReplicas(stream: string, pause = RETRY_DELAY): IntegrityCheck {
+export function equalReplicas(stream: string, { isQueue = false, pause = RETRY_DELAY } = {}): IntegrityCheck {
   return {
-    about: 'replicas that have reached the same sequence number have the same number of messages',
+    about: 'replicas give a message the same sequence number, and have the same number of messages there',
     async check(nodes) {
-      let [previousDifference, difference]: (string | undefined)[] = [];
+      let [previousDifference, difference]: (string | { readonly diverged: string } | undefined)[] = [];
       let problems: string[] = [];
       for (let i = 0; i < MAX_TRIES; i++) {
         const replicas = await Promise.allSettled(nodes.map((node) => stateOf(node, stream)));
@@ -41,12 +45,15 @@ export function equalReplicas(stream: string, pause = RETRY_DELAY): IntegrityChe
         problems = replicas.flatMap((result, n) =>
           result.status === 'rejected' ? [`${nodes[n]!.id}: ${thrownBy(result.reason).error}`] : [],
         );
-        [previousDifference, difference] = [difference, differenceIn(states)];
+        [previousDifference, difference] = [
+          difference,
+          (isQueue ? undefined : differenceIn(states)) ?? shiftIn(states),
+        ];
         const isAtOneSequence = states.every((state) => state.last_seq === states[0]!.last_seq);
         if (difference === undefined && isAtOneSequence && states.length === nodes.length) return null;
         await sleep(pause);
       }
-      if (difference !== undefined && difference === previousDifference) return difference;
+      if (difference !== undefined && isDeepStrictEqual(difference, previousDifference)) return difference;
       if (problems.length > 0) throw new Error(`not every replica could be read (${problems.join('; ')})`);
       throw new Error('the replicas did not all settle at one sequence number');
     },
@@ -92,6 +99,18 @@ function differenceIn(states: readonly Replica[]): string | undefined {
     if (peers.every((state) => state.messages === messages)) continue;
     const counts = peers.map((state) => `${state.node} has ${state.messages}`).join(', ');
     return `the replicas have different numbers of messages at sequence number ${last}: ${counts}`;
+  }
+  return undefined;
+}
+
+/** Describes replicas that have the same last message at different sequence numbers. A lagging replica has an earlier message. */
+function shiftIn(states: readonly Replica[]): { readonly diverged: string } | undefined {
+  for (const { last_ts: time = '', last_seq: last } of states) {
+    const peers = states.filter((state) => state.last_ts === time);
+    // A replica that does not know the time reports the year 1 or 1970.
+    if (!(Date.parse(time) > 0) || peers.every((state) => state.last_seq === last)) continue;
+    const numbers = peers.map((state) => `${state.node} at ${state.last_seq}`).join(', ');
+    return { diverged: `the replicas store the same message under different sequence numbers: ${numbers}` };
   }
   return undefined;
 }
