@@ -19,6 +19,9 @@ export const LEAST_SHARE = 0.15;
  */
 export const LEAST_SHARE_OF_SERVERS = 0.05;
 
+/** The blind spot of a run whose faults let hardly any operation succeed. Another run of the test can make up for it. */
+export const FEW_SUCCESSES = 'few-successes';
+
 /**
  * Returns `unknown` if hardly any operation succeeded or no read ever saw a write, since a pass would prove nothing.
  * Reports a blind spot if the fraction of successes is between `least` and `LEAST_SHARE`, or if most operations
@@ -115,7 +118,7 @@ function checkSuccesses(history: History, least: number, retried: ReadonlySet<nu
         ),
       ]
     : mostlyFailed(history, true);
-  return { ...verdict, valid: true, ...blindSpotVerdictFields(spots) };
+  return { ...verdict, valid: true, ...blindSpotVerdictFields(spots), possibleGaps: [FEW_SUCCESSES] };
 }
 
 /** Minimum number of successful reads, and of writes, from which a run in which no read saw a write is suspicious. */

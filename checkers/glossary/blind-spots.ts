@@ -25,6 +25,7 @@ export const BLIND_SPOT_KINDS = {
   'no-operations': { subject: null, group: 'nothing-checked' },
   'client-exit': { subject: null, group: null },
   'failed-operations': { subject: null, group: null },
+  'few-successes': { subject: null, group: 'nothing-checked' },
   'never-succeeded': { subject: 'operation', group: 'nothing-checked' },
   'no-updates': { subject: null, group: 'nothing-checked' },
   'empty-reads': { subject: null, group: 'nothing-checked' },

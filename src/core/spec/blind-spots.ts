@@ -1,4 +1,5 @@
 import { NO_UPDATES } from '../../../checkers/any-run/no-updates.ts';
+import { FEW_SUCCESSES } from '../../../checkers/any-run/successes.ts';
 import type { UnverifiedKeys } from '../../../checkers/any-run/unverified-writes.ts';
 import { blindSpotsIn, blindSpotVerdictFields, nameIn, unreachedIn } from '../../../checkers/blind-spot.ts';
 import type { AcceptedBlindSpot, BlindSpot, Validity, Verdict } from '../../../checkers/checker.ts';
@@ -256,7 +257,7 @@ function unknownVerdicts(
   return [{ checker, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
 }
 
-/** Returns the blind spots that make a single run `unknown`: all in strict mode, and otherwise possible violations and `no-updates`. */
+/** Returns the blind spots that make a single run `unknown`: all in strict mode, and otherwise possible violations, `few-successes` and `no-updates`. */
 export function intolerable<Spot extends BlindSpot>(
   spots: readonly Spot[],
   { strict, fewSuccesses, script, steering, crash }: Strictness,
@@ -264,7 +265,10 @@ export function intolerable<Spot extends BlindSpot>(
   if (strict) return spots;
   // A shrunk run, a steered run or a crash point may leave no room for an update.
   const needsUpdates = !fewSuccesses && (script?.operations ?? steering ?? crash) === undefined;
-  return spots.filter((spot) => isPossibleViolation(spot) || (needsUpdates && spot.name === NO_UPDATES));
+  return spots.filter(
+    (spot) =>
+      isPossibleViolation(spot) || spot.name === FEW_SUCCESSES || (needsUpdates && spot.name === NO_UPDATES),
+  );
 }
 
 const isPossibleViolation = (spot: BlindSpot): boolean => groupOf(spot) === POSSIBLE_VIOLATION;
@@ -311,10 +315,11 @@ export function rejectingVerdicts(spots: readonly BlindSpot[], strictness: Stric
       suspects,
       strictness.accept,
     );
-  const reason = 'no update ever succeeded, so the reads prove nothing';
-  return [
-    { checker: UPDATES, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code: NO_UPDATES },
-  ];
+  const few = spots.find(({ name }) => name === FEW_SUCCESSES);
+  const [reason, code] = few
+    ? [few.text, FEW_SUCCESSES]
+    : ['no update ever succeeded, so the reads prove nothing', NO_UPDATES];
+  return [{ checker: UPDATES, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
 }
 
 /** Marks the blind spots that a test accepts, and adds the `rejectingVerdicts`. Unreached goals are left to `acrossRuns`. */
@@ -336,7 +341,7 @@ export function withDeferredGaps<
   Run extends { readonly valid: Validity; readonly verdicts: readonly Verdict[] },
 >(run: Run): Run {
   if (run.valid !== 'unknown') return run;
-  const verdicts = run.verdicts.filter(({ checker, code }) => checker !== STRICT && code !== NO_UPDATES);
+  const verdicts = run.verdicts.filter(({ checker }) => checker !== STRICT && checker !== UPDATES);
   const strict = run.verdicts.some(({ checker }) => checker === STRICT);
   const [gaps, spots] = [gapsOf(verdicts), intolerable(runBlindSpots(verdicts), { strict })];
   const hasOnlyGaps = spots.length > 0 && spots.every(({ name }) => gaps[name] === false);

@@ -23,7 +23,7 @@ export function gapsOf(verdicts: readonly Verdict[]): Gaps {
 export function closedFaultGaps(gaps: Gaps = {}): Gaps {
   return Object.fromEntries(
     Object.entries(gaps).filter(
-      ([name, isClosed]) => isClosed && /^(idle-nemesis|ineffective-fault):/.test(name),
+      ([name, isClosed]) => isClosed && /^(idle-nemesis:|ineffective-fault:|few-successes$)/.test(name),
     ),
   );
 }

@@ -41,6 +41,7 @@ import { withContinuation } from './continuation.ts';
 import { withDependenciesNamed } from './dependencies.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { withoutLateReplicas } from './late-replicas.ts';
+import { withExcusedOutage } from './outages-under-faults.ts';
 import { usedFilesOf, usedProgramsOf } from './programs-of.ts';
 import { withoutShortTimeouts } from './short-timeouts.ts';
 import { withVersionsNamed } from './versions.ts';
@@ -195,12 +196,13 @@ function realOutcomeOf(
   );
   const isCutShort = endedBy !== undefined && !endedBy.hasFinalReads && !resolved.spec.failFast;
   const verdicts = withStrictVerdict(
-    withHints(withClientProblems(allVerdicts), isCutShort ? [CUT_SHORT] : []).map((verdict) =>
-      withoutShortTimeouts(
-        withDependenciesNamed(withVersionsNamed(verdict, resolved, history), history, resolved.topology),
-        history,
-        resolved.spec.timeout,
-      ),
+    withHints(withExcusedOutage(withClientProblems(allVerdicts), history), isCutShort ? [CUT_SHORT] : []).map(
+      (verdict) =>
+        withoutShortTimeouts(
+          withDependenciesNamed(withVersionsNamed(verdict, resolved, history), history, resolved.topology),
+          history,
+          resolved.spec.timeout,
+        ),
     ),
     resolved.spec,
   );

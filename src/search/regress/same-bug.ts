@@ -78,6 +78,7 @@ const VACUOUS: ReadonlySet<string> = new Set([
   'no-operations',
   'client-exit',
   'failed-operations',
+  'few-successes',
   'never-succeeded',
   'empty-reads',
   'missing-result',

@@ -8,14 +8,12 @@ import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { OpenQuestion, Refusal } from '../../../core/spec/variation.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
 import { isSimulated } from '../../../core/world/world.ts';
+import { RECOVERY } from '../../judging/continuation.ts';
 import { progressChecker, type UnjudgedRun } from '../../judging/judge.ts';
 import { mayConvergeLater } from '../../judging/late-replicas.ts';
 import type { Monitor } from '../monitor.ts';
 import type { RecoveryBound } from './recovery-bound.ts';
 import type { RunState } from './run-state.ts';
-
-/** The name of the verdict that says whether recovery was verified. */
-export const RECOVERY = 'recovery';
 
 /** Collects what the liveness monitors could not decide, and builds their verdict. Their violations are in the history instead. */
 export class Doubts implements Monitor {

@@ -7,10 +7,10 @@ import { explains, type Symptom } from '../../../core/faults/kinds.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { Duties, Duty, Refusal, Variation } from '../../../core/spec/variation.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
+import { RECOVERY } from '../../judging/continuation.ts';
 import { judge, type UnjudgedRun } from '../../judging/judge.ts';
 import type { Monitor } from '../monitor.ts';
 import { Baseline, patternOf } from './baseline.ts';
-import { RECOVERY } from './doubts.ts';
 import { OperationKinds } from './operation-kinds.ts';
 
 /** Performs a run in virtual time, without storing it. */
