@@ -16,7 +16,6 @@ const TASKS = {
     interleave: ['dist/bench/interleave/index.js'],
     patterns: ['dist/bench/patterns/index.js'],
     finding: ['dist/bench/finding/index.js'],
-    grouping: ['dist/bench/grouping.js'],
     scheduler: ['dist/bench/scheduler/index.js'],
     'known-bugs': ['dist/bench/known-bugs/index.js'],
     clusters: ['dist/bench/clusters/index.js'],

@@ -1,6 +1,7 @@
 // Runs the general campaign on mutants of replicated systems; see "Clusters" in bench/README.md.
 //   npm run bench -- clusters [SET|MUTANT ...] [--seed 1] [--budget 2m] [--jobs 1] [--beside DIR] [--checkout DIR]
 //                             [--trials N] [--reuse] [--prepare | --directed]
+//   npm run bench -- clusters nights [PAIR ...] [--seed 1] [--budget 8s] [--trials 1] [--beside DIR] [--checkout DIR]
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -11,6 +12,7 @@ import { ROOT } from '../as-user.ts';
 import { commandIn } from '../known-bugs/search.ts';
 import { runDirected } from './directed.ts';
 import type { Measurement } from './measure.ts';
+import { runNights } from './nights/nights.ts';
 import { CACHE, prepare, upgradeArguments } from './prepare.ts';
 import { type Row, selectRows, trialsOf } from './sets.ts';
 import { describeJudgement, describeResult, type Result, summarize } from './summary.ts';
@@ -44,6 +46,15 @@ async function main(): Promise<void> {
   if (!/^[1-9]\d*$/.test(values.jobs) || Number(values.jobs) > cores.length)
     throw new Error(`--jobs must be between 1 and ${cores.length}, the number of cores`);
   const budget = values.budget === undefined ? undefined : parseDuration(values.budget, '--budget') / SECOND;
+  if (positionals[0] === 'nights') {
+    if (values.jobs !== '1' || values.reuse || values.directed || values.prepare)
+      throw new Error('nights does not support --jobs, --reuse, --directed or --prepare');
+    const seeds = Array.from(
+      { length: Number(values.trials ?? 1) },
+      (_, i) => Number(values.seed) + i * SEED_STEP,
+    );
+    return runNights(positionals.slice(1), { checkouts, seeds, budget });
+  }
   const jobs = selectRows(positionals).flatMap((row) =>
     checkouts.map(
       (checkout): Job => ({

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { applyEdit } from '../../bench/clusters/edit.ts';
 import { judge } from '../../bench/clusters/judge.ts';
+import { BUGS, PAIRS, selectPairs } from '../../bench/clusters/nights/bugs.ts';
+import { tableOf } from '../../bench/clusters/nights/table.ts';
 import { sourcesOf } from '../../bench/clusters/prepare.ts';
 import { bugsIn, untriagedIn } from '../../bench/clusters/real/results.ts';
 import { selectRows } from '../../bench/clusters/sets.ts';
@@ -70,4 +72,39 @@ test('a real bug counts once, at its first failure within the budget, and other 
     ['logs diverge after a disk error', 10],
   ]);
   expect(untriagedIn(result).map(({ run }) => run)).toEqual(['new']);
+});
+
+test('the two bugs of each pair of nights can be planted together', () => {
+  for (const { first, seconds, subject } of PAIRS)
+    for (const second of seconds) {
+      const { edits } = BUGS[first];
+      expect(sourcesOf(subject, [...edits, ...BUGS[second].edits])).not.toEqual(sourcesOf(subject, edits));
+    }
+  expect(selectPairs(['buffered+no-sync'])).toMatchObject([{ first: 'buffered', seconds: ['no-sync'] }]);
+  expect(() => selectPairs(['buffered+buffered'])).toThrow('unknown pair');
+});
+
+test('nights count only once their bug has struck', () => {
+  const night = (failures: number, newFindings: number) => ({ runs: 9, failures, newFindings });
+  const rare = {
+    bug: 'rare',
+    entries: 3,
+    nights: [night(0, 0), night(1, 2), night(1, 1), night(1, 0)],
+    secondNights: [
+      { ...night(2, 1), bug: 'a', struck: 'replay' as const },
+      { ...night(1, 0), bug: 'b' },
+    ],
+  };
+  const unseen = { bug: 'unseen', entries: 0, nights: [night(0, 0), night(0, 0)], secondNights: [] };
+  expect(
+    tableOf([{ checkout: '/momus', jobs: [rare, unseen], tutorial: [5] }])
+      .split('\n')
+      .slice(2),
+  ).toEqual([
+    '| entries per planted bug | 3.00 (3 for 1) |',
+    '| later nights that are green | 50 % (1 of 2) |',
+    '| nights that are red after a second bug that struck | 100 % (1 of 1) |',
+    '| nights that are red although it did not strike | 0 % (0 of 1) |',
+    "| findings of the tutorial's campaign | 5 |",
+  ]);
 });

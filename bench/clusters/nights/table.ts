@@ -1,0 +1,83 @@
+import { basename } from 'node:path';
+
+export interface Night {
+  /** These two exclude the trials of reductions. */
+  readonly runs: number;
+  readonly failures: number;
+  /** The night is green if this is 0. */
+  readonly newFindings: number;
+}
+
+export interface SecondNight extends Night {
+  readonly bug: string;
+  /**
+   * The evidence that the second bug struck. `replay`: a failing run passes without it. `alone`: not all failing runs were stored,
+   * and the same campaign fails with only the second bug.
+   */
+  readonly struck?: 'replay' | 'alone';
+}
+
+/** The nights of one first bug. */
+export interface Nights {
+  readonly bug: string;
+  readonly nights: readonly Night[];
+  /** The entries of the known-findings file after those nights. */
+  readonly entries: number;
+  readonly secondNights: readonly SecondNight[];
+}
+
+export interface Column {
+  readonly checkout: string;
+  readonly jobs: readonly Nights[];
+  /** The number of findings in each campaign on the tutorial's server. */
+  readonly tutorial: readonly number[];
+}
+
+const EVIDENCE = { replay: 'struck', alone: 'struck in a campaign of its own', none: 'did not strike' };
+
+const isRed = ({ newFindings }: Night): boolean => newFindings > 0;
+
+export function describeNights({ bug, nights, entries, secondNights }: Nights): string {
+  const counts = ({ newFindings, failures, runs }: Night) =>
+    `${newFindings} new, ${failures} of ${runs} runs failed`;
+  return [
+    `${bug}: entries: ${entries}`,
+    ...nights.map((night, i) => `night ${i + 1}: ${counts(night)}`),
+    ...secondNights.map((night) => `+${night.bug}: ${counts(night)}; ${EVIDENCE[night.struck ?? 'none']}`),
+  ].join('\n    ');
+}
+
+/** A Markdown table with a column for each build. */
+export function tableOf(columns: readonly Column[]): string {
+  const measures = columns.map(measuresOf);
+  return [
+    ['measure', ...columns.map(({ checkout }) => basename(checkout))],
+    ['---', ...columns.map(() => '---')],
+    ...Object.keys(measures[0]!).map((name) => [name, ...measures.map((column) => column[name])]),
+  ]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n');
+}
+
+function measuresOf({ jobs, tutorial }: Column): Record<string, string> {
+  const found = jobs.filter(({ nights }) => nights.some(({ failures }) => failures > 0));
+  const entries = found.reduce((sum, job) => sum + job.entries, 0);
+  // The night that first finds a rare bug is rightly red.
+  const later = found.flatMap(({ nights }) =>
+    nights.slice(nights.findIndex(({ failures }) => failures > 0) + 1),
+  );
+  const second = jobs.flatMap(({ secondNights }) => secondNights);
+  const redShare = (nights: readonly Night[]) => share(nights.filter(isRed).length, nights.length);
+  return {
+    'entries per planted bug':
+      found.length === 0 ? '-' : `${(entries / found.length).toFixed(2)} (${entries} for ${found.length})`,
+    'later nights that are green': share(later.filter((night) => !isRed(night)).length, later.length),
+    'nights that are red after a second bug that struck': redShare(second.filter(({ struck }) => struck)),
+    'nights that are red although it did not strike': redShare(second.filter(({ struck }) => !struck)),
+    "findings of the tutorial's campaign": tutorial.join(', ') || '-',
+  };
+}
+
+function share(count: number, total: number): string {
+  return total === 0 ? '-' : `${Math.round((100 * count) / total)} % (${count} of ${total})`;
+}
