@@ -46,6 +46,7 @@ export const CAMPAIGN = {
     repeated: true,
   },
   '--param <name=value>': { help: 'for a server: a parameter of every run; may be repeated', repeated: true },
+  '--keep-config': 'for a server: use only its defaults and --param; draw no variants or settings',
   '--upgrade-from <dir>': 'for a server: also test upgrades from the release in this directory',
   '--threads <n>': THREADS,
   '--queue <url>': 'distribute the runs to workers through this Redis or Valkey server: redis://host:6379',

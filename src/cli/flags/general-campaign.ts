@@ -51,6 +51,7 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
     system,
     parameters,
     workloads: flags.workload,
+    keepsConfig: flags.keepConfig,
     upgradeFrom: flags.upgradeFrom,
     seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
     time: flags.budget === undefined ? defaultBudget : parseDuration(flags.budget, '--budget'),
@@ -102,11 +103,11 @@ function whyTooOld({ resolved }: Cell): string | undefined {
 
 /** Throws a `UsageError` for a flag that applies only to the general campaign of a server. */
 export function rejectServerFlags(flags: CampaignFlags): void {
-  const flag = (['seed', 'workload', 'param', 'upgradeFrom'] as const).find(
+  const flag = (['seed', 'workload', 'param', 'keepConfig', 'upgradeFrom'] as const).find(
     (name) => flags[name] !== undefined,
   );
   if (flag !== undefined)
     throw new UsageError(
-      `--${flag === 'upgradeFrom' ? 'upgrade-from' : flag}: applies only to a campaign for a server, as in momus campaign etcd`,
+      `--${flag.replace(/[A-Z]/, '-$&').toLowerCase()}: applies only to a campaign for a server, as in momus campaign etcd`,
     );
 }

@@ -110,7 +110,9 @@ export class CellRuns {
       seeds,
       untilInvalid: cell.cellFailures === this.failures + 1,
       ...(crashLimit && { crashLimit }),
-      ...(focus === NATIVE && { native: { parameters: cell.resolved.spec.systemParameters, seen: [] } }),
+      ...(focus === NATIVE && {
+        native: { parameters: cell.resolved.spec.systemParameters, keepsConfig: cell.keepsConfig, seen: [] },
+      }),
       // A short campaign never returns to a cell, and a run that fails is repeated from time zero.
       ...(this.isGeneral && { skipsSnapshots: 2 * this.failures >= this.runs }),
     };

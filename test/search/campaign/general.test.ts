@@ -4,13 +4,16 @@ import { expect, test } from 'vitest';
 import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { parseDuration } from '../../../src/core/world/nanos.ts';
+import { randomOf } from '../../../src/core/world/random.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { worldKeyOf } from '../../../src/run/snapshots/snapshot.ts';
+import { deployed } from '../../../src/search/campaign/general/cluster.ts';
 import { DrawTally } from '../../../src/search/campaign/general/draw-tally.ts';
 import { planOf } from '../../../src/search/campaign/general/gaps.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { nextInSurvey } from '../../../src/search/campaign/general/survey.ts';
+import { drawSetup } from '../../../src/search/campaign/native/draw-native.ts';
 import { noCounts } from '../../../src/search/campaign/native/protocol.ts';
 import { withAllKinds } from '../../../src/search/campaign/run-report.ts';
 import { Scheduler } from '../../../src/search/campaign/scheduler.ts';
@@ -297,4 +300,24 @@ test('with a previous release, PostgreSQL has standbys, and every second run of 
   }
   expect(order.length).toBeGreaterThan(24);
   expect(order.map((focus) => focus === 'upgrades')).toEqual(order.map((_, i) => i % 2 === 0));
+});
+
+test('a campaign that keeps the configuration draws faults, but no variants or settings', () => {
+  const parameters = { settings: 'work_mem=1MB' };
+  const options = { system: 'postgres', parameters, seeds: seedRange(1, 1), keepsConfig: true };
+  const { name, cells } = generalCampaign(registry, options);
+  const specs = cells.flatMap(({ draw }) => [1, 2, 3, 4].map((seed) => draw!(seed).spec));
+  const own = resolveSpec({ system: 'postgres', systemParameters: parameters, seed: 1 }, registry).spec;
+  for (const { systemParameters } of specs) expect(systemParameters).toEqual(own.systemParameters);
+  expect(specs.some(({ nemeses }) => nemeses.length > 0)).toBe(true);
+  // It must not resume a campaign that drew settings.
+  expect(name).not.toBe(campaignOf('postgres', parameters).name);
+});
+
+test('native runs that keep the configuration draw no settings from the list of the server', () => {
+  const cell = campaignOf('etcd', {}, ['compare']).cells[0]!.resolved as SystemTest;
+  const subject = { cell, settings: { a: [1] }, resolve: () => cell, deploy: () => deployed(cell) } as never;
+  const parameters = (keepsConfig: boolean) => drawSetup(subject, randomOf(1), keepsConfig).parameters;
+  expect(parameters(true)).toEqual(cell.spec.systemParameters);
+  expect(parameters(false)).not.toEqual(cell.spec.systemParameters);
 });

@@ -31,6 +31,8 @@ export interface Cell {
   readonly cards?: readonly string[] | undefined;
   /** In a general campaign, the failover time by which the tests of clusters are scaled. */
   readonly failover?: Failover | undefined;
+  /** In a general campaign, whether the runs draw no server settings. */
+  readonly keepsConfig?: true | undefined;
   /** The cell's relative share of the campaign's work. Default: 1. */
   readonly weight?: number | undefined;
   /** Whether runs with new coverage are repeated with different faults. The number of runs still equals the number of seeds. */

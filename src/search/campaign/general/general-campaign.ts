@@ -26,6 +26,8 @@ export interface GeneralOptions {
   readonly parameters: Readonly<Record<string, string>>;
   /** Default: all that the system serves. */
   readonly workloads?: readonly string[] | undefined;
+  /** Whether every run has only `parameters` and the system's defaults, without variants and drawn settings. */
+  readonly keepsConfig?: boolean | undefined;
   /** The directory of the previous release. */
   readonly upgradeFrom?: string | undefined;
   readonly seeds: SeedPlan;
@@ -37,19 +39,21 @@ export interface GeneralOptions {
  * The general campaign of a server: one cell for each workload and variant, whose runs are drawn from their seeds. Throws a `UsageError` if the
  * system has no servers that run in virtual time.
  */
-export function generalCampaign(registry: Registry, options: GeneralOptions): Campaign {
-  const { system: name, seeds, time, upgradeFrom } = options;
-  const system = own(registry.systems, name);
+export function generalCampaign(known: Registry, options: GeneralOptions): Campaign {
+  const { system: name, seeds, time, upgradeFrom, keepsConfig } = options;
+  const system = own(known.systems, name);
   if (system === undefined) throw notServers(name);
   if (!worldsOf(system).includes('virtual'))
     throw new UsageError(
       `${name} has no general campaign, which needs the world virtual; if it is your own server module, add 'virtual' to its \`worlds\`, and otherwise list it in a campaign file`,
     );
+  const { tunables: _, ...untuned } = system;
+  const registry = keepsConfig ? { ...known, systems: { ...known.systems, [name]: untuned } } : known;
   const forUpgrades = Object.entries(system.parameters).flatMap(([key, { defaultInUpgrades }]) =>
-    upgradeFrom && defaultInUpgrades ? [[key, defaultInUpgrades] as const] : [],
+    upgradeFrom && defaultInUpgrades && !keepsConfig ? [[key, defaultInUpgrades] as const] : [],
   );
   const parameters = { ...Object.fromEntries(forUpgrades), ...options.parameters };
-  const variants = variantsFor(system.variants ?? [], parameters);
+  const variants = keepsConfig ? [{}] : variantsFor(system.variants ?? [], parameters);
   const workloads = options.workloads ?? Object.keys(system.serves);
   const cells = new Map<string, Cell>();
   const served = new Set<string>();
@@ -67,14 +71,21 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
         seed: 1,
       } as const;
       try {
-        const resolved = withRoles(resolveSpec(input, registry), input, registry);
+        const plain = resolveSpec(input, registry);
+        const resolved = keepsConfig ? plain : withRoles(plain, input, registry);
         if (!resolved.servers) throw notServers(name);
         const weight = (resolved.workload.weight ?? 1) * (variant === variants[0] ? FIRST_WEIGHT : 1);
         const [subject, given] = [deployed(resolved), Object.keys(systemParameters)];
         const probe = probes.get(variant) ?? new FailoverProbe(subject, registry, given);
         if (isCluster(subject.deployment.nodes.max)) probes.set(variant, probe);
         const runs = drawnCell({ ...subject, registry, given, probe, upgradeFrom });
-        cells.set(cellId({ resolved }), { resolved, seeds, weight, ...runs });
+        cells.set(cellId({ resolved }), {
+          resolved,
+          seeds,
+          weight,
+          ...(keepsConfig && { keepsConfig }),
+          ...runs,
+        });
         served.add(workload);
       } catch (error) {
         // Not every variant need serve every workload.
@@ -135,13 +146,21 @@ function notServers(name: string): UsageError {
 }
 
 /** Campaigns with other parameters or seeds resume separately. */
-function nameOf({ system, parameters, workloads = [], seeds, upgradeFrom }: GeneralOptions): string {
+function nameOf({
+  system,
+  parameters,
+  workloads = [],
+  seeds,
+  upgradeFrom,
+  keepsConfig,
+}: GeneralOptions): string {
   const name = basename(system).replace(/[^\w.-]+/g, '-');
   const [first] = seeds.ranges;
   const from = first !== undefined && 'from' in first ? first.from : 1;
-  if (Object.keys(parameters).length + workloads.length === 0 && from === 1 && !upgradeFrom) return name;
+  const others = [upgradeFrom, keepsConfig].filter(Boolean);
+  if (Object.keys(parameters).length + workloads.length + others.length === 0 && from === 1) return name;
   return `${name}-${createHash('sha256')
-    .update(JSON.stringify([parameters, workloads, from, ...(upgradeFrom ? [upgradeFrom] : [])]))
+    .update(JSON.stringify([parameters, workloads, from, ...others]))
     .digest('hex')
     .slice(0, 6)}`;
 }

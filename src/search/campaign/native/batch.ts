@@ -130,7 +130,7 @@ class Batch {
     const fewest = plainSetup(subject).nodes;
     let run: NativeRun | undefined;
     try {
-      run = new NativeRun(subject, drawSetup(subject, random));
+      run = new NativeRun(subject, drawSetup(subject, random, this.request.keepsConfig));
       await run.start();
       if (run.setup.nodes > fewest) subject.startsCluster = true;
       return run;

@@ -32,9 +32,9 @@ export function plainSetup(subject: Subject): Setup {
   return { parameters: cell.spec.systemParameters, nodes, hasReference: false };
 }
 
-/** Draws the settings and the nodes of a run. */
-export function drawSetup(subject: Subject, random: RandomStream): Setup {
-  const { cell, sharesMachine, startsCluster } = subject;
+/** Draws the tunables, and some settings from the server's own list. */
+function drawSettings(subject: Subject, random: RandomStream): Setup['parameters'] {
+  const { cell } = subject;
   const given = Object.keys(cell.spec.systemParameters);
   const tuned = drawParameters(cell, { given, keepsDefaults: random.chance(1 / 2) }, random.fork('tunables'));
   const comparesVersions = referenceVersionOf(cell.systemParameters) !== undefined;
@@ -46,8 +46,15 @@ export function drawSetup(subject: Subject, random: RandomStream): Setup {
     .slice(0, random.chance(1 / 4) ? 0 : logScale(random, 1, MAX_SETTINGS))
     .map((name) => [name, random.pick(subject.settings[name]!)] as const);
   const settings = [...new Map<string, unknown>([...ownSettings(tuned), ...drawn])];
-  const parameters =
-    drawn.length === 0 ? tuned : { ...tuned, settings: settings.map((pair) => pair.join('=')).join(';') };
+  return drawn.length === 0
+    ? tuned
+    : { ...tuned, settings: settings.map((pair) => pair.join('=')).join(';') };
+}
+
+/** Draws the nodes of a run, and its settings unless `keepsConfig` is set. */
+export function drawSetup(subject: Subject, random: RandomStream, keepsConfig = false): Setup {
+  const { cell, sharesMachine, startsCluster } = subject;
+  const parameters = keepsConfig ? cell.spec.systemParameters : drawSettings(subject, random);
   const { min, max } = subject.deploy(cell).deployment.nodes;
   const isCluster = sharesMachine && startsCluster !== false && random.chance(1 / 2);
   const nodes = isCluster ? Math.max(min, Math.min(max, SMALLEST_CLUSTER)) : min;
@@ -55,6 +62,7 @@ export function drawSetup(subject: Subject, random: RandomStream): Setup {
   const { options, deployment } = subject.deploy(test);
   const mayCompare =
     sharesMachine && referenceDeployment(cell.system, options, deployment.api!) !== undefined;
+  const comparesVersions = referenceVersionOf(cell.systemParameters) !== undefined;
   // The same version differs only by the effects of restarts and replication, which is seldom worth twice the cost.
   return { parameters, nodes, hasReference: mayCompare && (comparesVersions || random.chance(1 / 8)) };
 }

@@ -20,6 +20,8 @@ export interface SeenFailure {
 export interface NativeOptions {
   /** The parameters of the cell, to which each run adds its own settings. */
   readonly parameters: PlainParameters;
+  /** Set if the runs add no settings. */
+  readonly keepsConfig?: true | undefined;
   readonly seen: readonly SeenFailure[];
 }
 

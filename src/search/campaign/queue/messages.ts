@@ -78,7 +78,11 @@ const chunkSchema = z.object({
   untilInvalid: z.boolean(),
   skipsSnapshots: z.boolean().optional(),
   native: z
-    .object({ parameters: wholeSpec.shape.systemParameters, seen: z.array(seenFailure).readonly() })
+    .object({
+      parameters: wholeSpec.shape.systemParameters,
+      keepsConfig: z.literal(true).optional(),
+      seen: z.array(seenFailure).readonly(),
+    })
     .optional(),
   crashLimit: z.int().min(1).optional(),
   maxTime: amount.optional(),
