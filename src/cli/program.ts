@@ -57,9 +57,10 @@ const GROUPS: Readonly<Record<string, Loaders>> = {
     confirm: async () => (await import('./usage/confirm.ts')).confirmCommand,
     serve: async () => (await import('./usage/serve.ts')).serveCommand,
   },
-  'Keep regression tests:': {
+  'Run in CI:': {
     save: async () => (await import('./usage/save.ts')).saveCommand,
     regress: async () => (await import('./usage/regress.ts')).regressCommand,
+    accept: async () => (await import('./usage/accept.ts')).acceptCommand,
   },
   'Set up:': {
     doctor: async () => (await import('./usage/doctor.ts')).doctorCommand,

@@ -32,12 +32,16 @@ export interface CampaignRecord {
   readonly sites?: Readonly<Record<string, unknown>> | undefined;
   /** The total number of runs. Absent if it depends on their results. */
   readonly runs?: number | undefined;
-  /** The results of reducing failing runs, by the ID of their cause. */
+  /** The results of judging and reducing failing runs. */
   readonly reductions?: Readonly<Record<string, unknown>> | undefined;
   /** The trials of reductions that have shown another failure, in the form of index lines. */
   readonly failedTrials?: readonly unknown[] | undefined;
   /** The entries of the campaign's known-findings file, if it has one. */
   readonly known?: readonly unknown[] | undefined;
+  /** The path of that file, as the user gave it. */
+  readonly knownFile?: string | undefined;
+  /** The tested servers with their versions, such as `etcd 3.5.21`. */
+  readonly versions?: readonly string[] | undefined;
   /** The systems and their parameters, named as in known-findings files. */
   readonly subjects?: readonly string[] | undefined;
   /** The campaign's tests in the form of spec files, by the IDs that the index uses. */

@@ -23,7 +23,7 @@ import { trailOf } from '../../src/report/trail/trail.ts';
 import { ClusterRecorder } from '../../src/run/perform/cluster-recorder.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { causesOf, mayExplain } from '../../src/search/findings/causes.ts';
+import { causesOf } from '../../src/search/findings/causes.ts';
 import { ValuePattern } from '../../src/worlds/sim/trace/value-pattern.ts';
 
 const OPTIONS = { budget: DEFAULT_BUDGET };
@@ -256,20 +256,6 @@ test('only lines that are identical apart from timestamps count as repeats', () 
     '2 times: [10:00:02] retry 1',
     '3 similar lines, the last: applied 4 fa07',
   ]);
-});
-
-test('a loss during a partition is not filed under power losses at other times', () => {
-  const etcd = resolveSpec({ system: 'etcd', seed: 1 }, registry);
-  const causeWithPowerLoss = (at: number) => {
-    const reads = [op(6, 'read', null, []), op(9, 'read', null, [])];
-    const history = merged(kill(at, 'disk/lose-unsynced'), isolate(3, 'n2'), op(3.5, 'add', 3), ...reads);
-    const outcome = { spec: etcd.spec, verdicts: [setFull().check(history, OPTIONS)] };
-    return causesOf(etcd, outcome as unknown as Outcome, history)[0]!;
-  };
-  const [during, before] = [causeWithPowerLoss(4), causeWithPowerLoss(1)];
-  expect(before.id).not.toBe(during.id);
-  expect(before.formerIds).toEqual([during.id]);
-  expect([mayExplain(during, during), mayExplain(during, before)]).toEqual([true, false]);
 });
 
 test.each(['G0-realtime', 'lost-write'])('the trail of a %s follows the key of the violation', (kind) => {

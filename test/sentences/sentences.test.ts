@@ -105,11 +105,7 @@ test('every kind of anomaly has an example', () => {
 test('rewording a counterexample changes neither the symptoms that identify findings, nor what shrinking looks for', () => {
   const spec = { system: 'any' } as TestSpec;
   const identityOf = (verdict: Verdict) => ({
-    symptoms: symptomsOf({ spec, verdicts: [verdict] }).map(({ key, isSpecific, follows }) => [
-      key,
-      isSpecific,
-      follows,
-    ]),
+    symptoms: symptomsOf({ spec, verdicts: [verdict] }).map(({ key, follows }) => [key, follows]),
     target: firstFailureOf({ verdicts: [verdict] }),
   });
   for (const { verdict } of CHECKED.filter(({ verdict }) => verdict.valid === false)) {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '../../../src/cli/exit-codes.ts';
-import type { Finding } from '../../../src/search/findings/findings.ts';
+import type { Finding } from '../../../src/search/findings/finding.ts';
 import { commandIn, linesIn } from '../../known-bugs/search.ts';
 import type { Edit } from '../edit.ts';
 import { newStore, rerun } from '../measure.ts';

@@ -19,7 +19,7 @@ import type { Executor } from '../../search/campaign/chunk.ts';
 import { localExecutor } from '../../search/campaign/local-executor.ts';
 import { queueExecutor } from '../../search/campaign/queue/queue-executor.ts';
 import { CampaignRun, type Ending } from '../../search/campaign/run-campaign.ts';
-import type { Finding } from '../../search/findings/findings.ts';
+import type { Finding } from '../../search/findings/finding.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
@@ -88,7 +88,13 @@ export async function campaign(
   const store = new Store(flags.store);
   store.prepare();
   const executor = await executorOf(flags, planned, terminal);
-  const run = new CampaignRun(planned, store, flags.fresh ?? false, knownFindings);
+  const run = new CampaignRun(
+    planned,
+    store,
+    flags.fresh ?? false,
+    knownFindings,
+    flags.known ?? flags.updateKnown,
+  );
   if (!flags.json) terminal.out(`${wrap(intro(run, executor), terminal.width)}\n`);
   for (const variant of planned.omitted ?? []) terminal.err(`not testing ${variant}`);
   const ending = await runWithLiveView(run, executor, terminal).finally(() => executor.close());
@@ -261,7 +267,7 @@ function intro(
 }
 
 function findingReport(
-  { cells, tally, known: knownFindings, subjects, storeError }: CampaignRun,
+  { cells, tally, known: knownFindings, subjects, storeError, versions }: CampaignRun,
   store: Store,
   terminal: Terminal,
 ): FindingReport {
@@ -285,6 +291,7 @@ function findingReport(
   return {
     findings: tally.findings.all,
     unseen,
+    versions,
     hasKnown: knownFindings !== undefined,
     runs: tally.total.runs,
     pointersOf,

@@ -242,6 +242,15 @@ export const SAVE = {
 } as const;
 export type SaveFlags = Typed<typeof SAVE>;
 
+export const ACCEPT = {
+  '--reason <text>': 'why these findings must not fail the job (required)',
+  '--link <url>': 'where they are tracked',
+  '--known <file.yaml>': 'the file to create or extend (default: the file of that campaign, or known.yaml)',
+  '--campaign <name>': 'take the findings from this stored campaign',
+  ...STORE,
+} as const;
+export type AcceptFlags = Typed<typeof ACCEPT>;
+
 export const SERVE = {
   '--port <n>': 'port to listen on (default: 4747, or a free one)',
   ...STORE,

@@ -2,12 +2,15 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
-import type { Finding } from '../../search/findings/findings.ts';
+import type { Finding } from '../../search/findings/finding.ts';
+import { neededNames } from '../../search/findings/known-causes.ts';
 import {
   type KnownFinding,
   readKnownFindings,
+  UNTRIAGED,
   withKnownFindings,
 } from '../../search/findings/known-findings.ts';
+import { broadKey, ISOLATION, OUTAGE } from '../../search/findings/symptoms.ts';
 import { writeAtomically } from '../../store/atomic-write.ts';
 import { findingName, needsOf } from '../reports/finding-list.ts';
 import { withWriteErrors } from '../reports/report-file.ts';
@@ -31,41 +34,62 @@ export function knownFindingsOf(
   return [];
 }
 
+/** Why a finding cannot be in a known-findings file; undefined if it can. */
+export function whyUnacceptable({ status, valid, fastest }: Finding): string | undefined {
+  if (valid === 'crashed') return 'its runs ended with an error of the test or of Momus, and have no verdict';
+  if (status === 'documented') return 'it is a documented weakness, which does not fail a job with --known';
+  return fastest.isUnconfirmed && 'it is unconfirmed; momus replay decides it';
+}
+
 /**
- * Adds findings to the file and returns how many were new or had untriaged traits. Crashed runs, unconfirmed findings and documented
- * weaknesses are not added. Nor are unknown verdicts with `isUndecided`, when some test has no other verdict.
+ * `--update-known`: adds findings to the file, and returns how many were new or had untriaged traits. It leaves out unknown verdicts with
+ * `isUndecided`, when some test has no other verdict.
  */
 export function updateKnownFindings(
   file: string,
   findings: readonly Finding[],
   isUndecided: boolean,
 ): number {
-  const listed = findings.filter(
-    ({ status, valid, fastest }) =>
-      status !== 'documented' &&
-      (valid === false || (valid === 'unknown' && !isUndecided)) &&
-      !fastest.isUnconfirmed,
-  );
-  const entries = listed.map((finding): KnownFinding => {
-    const { id, subject, summary, traits, also } = finding;
-    const parts = [
-      findingName(finding, MAX_NAME_LENGTH),
-      summary,
-      ...needsOf(finding).map((fact) => fact.join(' ')),
-    ];
-    return {
-      id,
-      subject,
-      finding: parts.filter(Boolean).join('; '),
-      reason: 'not triaged yet',
-      ...traits,
-      also,
-    };
-  });
-  const text = withKnownFindings(file, entries);
-  withWriteErrors('--update-known', file, () => {
+  const listed = findings.filter((one) => !whyUnacceptable(one) && !(isUndecided && one.valid === 'unknown'));
+  addKnownFindings(file, listed, { reason: UNTRIAGED }, '--update-known');
+  return listed.filter(({ status }) => status === 'new').length;
+}
+
+/** Adds findings to the file that `flag` names, or extends their entries. Returns the findings that have changed the file. */
+export function addKnownFindings(
+  file: string,
+  findings: readonly Finding[],
+  triage: Pick<KnownFinding, 'reason' | 'link'>,
+  flag: string,
+): Finding[] {
+  const entries = findings.map((finding) => entryOf(finding, triage));
+  const { text, changed } = withKnownFindings(file, entries);
+  withWriteErrors(flag, file, () => {
     mkdirSync(dirname(file), { recursive: true });
     writeAtomically(file, text);
   });
-  return listed.filter(({ status }) => status === 'new').length;
+  return findings.filter(({ id }) => changed.has(id));
+}
+
+function entryOf(finding: Finding, { reason, link }: Pick<KnownFinding, 'reason' | 'link'>): KnownFinding {
+  const { id, subject, summary, symptom, traits, untriaged, faultClass, upstream = [] } = finding;
+  const settings = faultClass === undefined ? [] : neededNames(finding.settings ?? []);
+  const parts = [
+    findingName(finding, MAX_NAME_LENGTH),
+    summary,
+    ...needsOf(finding).map((fact) => fact.join(' ')),
+  ];
+  return {
+    id,
+    subject,
+    finding: parts.filter(Boolean).join('; '),
+    needs: faultClass,
+    settings: settings.length > 0 ? settings : undefined,
+    reason,
+    link: link ?? (upstream.length === 1 ? upstream[0]!.link : undefined),
+    ...traits,
+    // Which anomaly shows a loss, and with which error clients see an outage, depends on the run.
+    kinds: symptom === ISOLATION || untriaged?.kinds ? traits.kinds : undefined,
+    errors: broadKey(symptom) !== OUTAGE || untriaged?.errors ? traits.errors : undefined,
+  };
 }

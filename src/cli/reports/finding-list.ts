@@ -5,22 +5,27 @@ import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { REQUESTS_LOG } from '../../search/campaign/native/protocol.ts';
 import { isWrongData } from '../../search/findings/causes.ts';
-import type { Finding } from '../../search/findings/findings.ts';
+import type { Finding } from '../../search/findings/finding.ts';
 import type { KnownFinding } from '../../search/findings/known-findings.ts';
-import { evidenceKey } from '../../search/findings/symptoms.ts';
+import { broadKey, evidenceKey } from '../../search/findings/symptoms.ts';
 import { TRAITS, type Trait } from '../../search/findings/traits.ts';
 
-/** Maximum number of findings listed per section. */
+/** Maximum number of findings listed per section. Wrong data is listed in any case. */
 export const MAX_FINDINGS = 20;
 
 /** The width to which the error of a failed restart is cut. */
 const MAX_RESTART_ERROR = 160;
+
+/** More files with lost data say nothing about the cause. */
+const MAX_FILES = 3;
 
 /** The findings of a campaign, with what the reports need to know about them. */
 export interface FindingReport {
   readonly findings: readonly Finding[];
   /** Known findings that no run has shown. */
   readonly unseen: readonly KnownFinding[];
+  /** The servers with their versions. */
+  readonly versions?: readonly string[] | undefined;
   /** Whether the campaign has a known-findings file. */
   readonly hasKnown: boolean;
   readonly runs: number;
@@ -43,9 +48,9 @@ export function frequencyOf({ count, isProbeOnly }: Finding, runs: number): stri
   return isProbeOnly ? 'only in a failover probe' : `${count} of ${counted(runs, 'run')}`;
 }
 
-/** Whether a finding is a confirmed violation that resembles no known finding. */
-export function isCertain({ valid, resembles, fastest }: Finding): boolean {
-  return valid === false && resembles === undefined && !fastest.isUnconfirmed;
+/** Whether a finding is a confirmed violation. */
+export function isCertain({ valid, fastest }: Finding): boolean {
+  return valid === false && !fastest.isUnconfirmed;
 }
 
 /** Whether a finding makes the campaign fail. Without a known-findings file, every finding does. */
@@ -63,12 +68,13 @@ const REDUCTION_TEXTS = {
  * Describes the faults that a finding needs: `['needs', 'kill, partition']`. If no reduction has shown that, lists the
  * faults that preceded the finding.
  */
-export function needsOf({ valid, kinds, needs, isReduced, reduction, fastest }: Finding): Pointer[] {
+export function needsOf({ status, valid, kinds, needs, isReduced, reduction, fastest }: Finding): Pointer[] {
   if (valid !== false) return [];
   // The kills and restarts of a native run are steps of its client.
   if (needs.length === 0 && fastest.native?.failure) return [['needs', `only the steps in ${REQUESTS_LOG}`]];
   if (needs.length === 0) return [['needs', kinds[0] === 'half-done' ? 'an interrupted call' : 'no fault']];
   if (isReduced) return [['needs', needs.join(', ')]];
+  if (status !== 'new' && reduction === undefined) return [['after', needs.join(', ')]];
   return [['after', `${needs.join(', ')} (${REDUCTION_TEXTS[reduction ?? 'none']})`]];
 }
 
@@ -97,28 +103,31 @@ export function untriagedTraitsOf({ id, untriaged }: Finding): string[] {
   );
 }
 
+/** Describes the published bugs that a finding resembles. */
+export function upstreamBugsOf({ upstream = [] }: Finding): string[] {
+  return upstream.map(({ about, link, fixedIn }) =>
+    printable(`resembles ${link} (${fixedIn === undefined ? 'not fixed' : `fixed in ${fixedIn}`}): ${about}`),
+  );
+}
+
 /** Returns the labelled facts that are printed below a finding's name and summary. */
 export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'pointersOf'>): Pointer[] {
-  const { status, reference, kinds, valid, resembles, fastest, untriaged, unreducedRun } = finding;
+  const { status, reference, kinds, valid, fastest, untriaged, files = [] } = finding;
   const fact = (isShown: unknown, name: string, text = ''): Pointer[] => (isShown ? [[name, text]] : []);
   return [
     ...(finding.failedRestarts ?? []).map(
       (error): Pointer => ['then', `restarts fail: ${cut(printable(error), MAX_RESTART_ERROR)}`],
     ),
     ...needsOf(finding),
+    ...fact(
+      files.length > 0 && files.length <= MAX_FILES,
+      'lost',
+      `unsynced data of ${printable(files.join(', '))}`,
+    ),
+    ...upstreamBugsOf(finding).map((text): Pointer => ['upstream', text]),
     ...fact(valid === false && kinds.length > 1, 'also', kinds.slice(1).join(', ')),
     ...(untriaged === undefined ? traitFacts(finding) : []),
     ...untriagedTraitsOf(finding).map((text): Pointer => ['new', text]),
-    ...fact(
-      resembles,
-      'unsure',
-      `may be the known finding ${resembles}, but no reduction has confirmed that`,
-    ),
-    ...fact(
-      unreducedRun,
-      'unsure',
-      `${unreducedRun} is counted here, but was not reduced and may be another bug`,
-    ),
     ...fact(
       fastest.isTrial,
       'seen',
@@ -142,41 +151,21 @@ function traitFacts({ traits: { frames = [], errors = [], requests = [], tests =
   return lists.flatMap(([name, values]) => values.map((value): Pointer => [TRAIT_LABELS[name], value]));
 }
 
-/** Whether a finding's ID may depend on faults that it does not need. */
-function isProvisional({ valid, isReduced, needs }: Finding): boolean {
-  return valid === false && !isReduced && needs.length > 0;
-}
-
-/**
- * Groups the findings that usually are one bug, under other parameters or faults: those that quote the same evidence from one system,
- * and each unreduced outage with another that has its symptom and no further fault. Wrong data has too few symptoms for that.
- */
+/** Groups the findings that usually are one bug under several sets of parameters: they quote the same evidence, or need the same. */
 function byLikelyBug(findings: readonly Finding[]): Finding[][] {
-  const leaders = findings
-    .filter(({ isQuoted }) => !isQuoted)
-    .sort((a, b) => Number(isProvisional(a)) - Number(isProvisional(b)) || a.needs.length - b.needs.length);
-  const leaderOf = (finding: Finding) =>
-    isProvisional(finding) && finding.status === 'new' && !isWrongData({ kind: finding.kinds[0]! })
-      ? leaders.find(
-          ({ subject, symptom, needs }) =>
-            subject === finding.subject &&
-            symptom === finding.symptom &&
-            needs.every((name) => finding.needs.includes(name)),
-        )!
-      : finding;
   const groups = new Map<string, Finding[]>();
   for (const finding of findings.flatMap((one) => one.byFrame ?? one)) {
-    const { system, bugs, summary, isQuoted, traits } = finding;
-    const key = isQuoted
-      ? JSON.stringify([system, bugs, evidenceKey(summary), traits.frames])
-      : leaderOf(finding).id;
+    const { id, system, bugs, summary, symptom, isQuoted, traits, faultClass, settings } = finding;
+    const cause = faultClass && [finding.subject.split(' (')[0], broadKey(symptom), faultClass, settings];
+    const key = JSON.stringify([
+      system,
+      bugs,
+      isQuoted && !cause ? [evidenceKey(summary), traits.frames] : (cause ?? id),
+    ]);
     groups.set(key, [...(groups.get(key) ?? []), finding]);
   }
-  // A reduced finding says best what the bug needs.
   return [...groups.values()].map((group) =>
-    group.toSorted(
-      (a, b) => Number(isProvisional(a)) - Number(isProvisional(b)) || a.needs.length - b.needs.length,
-    ),
+    group.toSorted((a, b) => Number(b.isReduced) - Number(a.isReduced)),
   );
 }
 
@@ -185,40 +174,56 @@ export function countEntries(findings: readonly Finding[]): number {
   return byLikelyBug(findings).length;
 }
 
-/** Formats new findings and documented weaknesses in full, then one line for each known finding, seen or not. */
+/** Formats new findings and documented weaknesses in full, then one line for each known finding, seen or not, and then their numbers. */
 export function findingList(report: FindingReport, style: Style): string {
-  const { findings, unseen, hasKnown, runs } = report;
+  const { findings, unseen, hasKnown, runs, versions = [] } = report;
   const { paint, width } = style;
   const withStatus = (status: Finding['status']) => findings.filter((finding) => finding.status === status);
-  const entries = (status: Finding['status']) =>
-    byLikelyBug(withStatus(status)).map(([first, ...others]) => entry(first!, others, report, style));
   const line = (id: string, text: string, note = '') =>
     cut(`  ${id}  ${sanitizeName(text)}${note && `: ${sanitizeName(note)}`}`, width);
-  const knownLines = withStatus('known').map((finding) =>
-    line(
-      finding.id,
-      `${findingName(finding, width / 2)}, ${counted(finding.count, 'run')}`,
-      finding.reference,
-    ),
+  const section = (title: string, items: readonly string[], separator: string, most = MAX_FINDINGS) => {
+    const rest =
+      items.length > most ? [paint.dim(`  and ${items.length - most} more; --json lists all`)] : [];
+    return items.length === 0
+      ? []
+      : [`${paint.bold(title)}\n${[...items.slice(0, most), ...rest].join(separator)}`];
+  };
+  // The findings begin with wrong data.
+  const limitFor = (listed: readonly Finding[]) =>
+    Math.max(
+      MAX_FINDINGS,
+      listed.findLastIndex(({ valid, kinds }) => valid === false && isWrongData({ kind: kinds[0]! })) + 1,
+    );
+  const inFull = (title: string, status: Finding['status']) => {
+    const groups = byLikelyBug(withStatus(status));
+    const entries = groups.map(([first, ...others]) => entry(first!, others, report, style));
+    return section(title, entries, '\n\n', limitFor(groups.map(([first]) => first!)));
+  };
+  const known = withStatus('known');
+  const knownLines = known.map((one) =>
+    line(one.id, `${findingName(one, width / 2)}, ${counted(one.count, 'run')}`, one.reference),
   );
-  const sections: readonly (readonly [title: string, items: readonly string[], separator: string])[] = [
-    [hasKnown ? 'new findings' : 'findings', entries('new'), '\n\n'],
-    ['documented weaknesses', entries('documented'), '\n\n'],
-    ['known findings', knownLines, '\n'],
-    [
-      `known findings not seen in ${counted(runs, 'run')}`,
-      unseen.map(({ id, finding, reason, link }) => line(id, finding ?? reason ?? link ?? '')),
-      '\n',
-    ],
+  const unseenLines = unseen.map(({ id, finding, reason, link }) =>
+    line(id, finding ?? reason ?? link ?? ''),
+  );
+  const counts = [
+    `${countEntries(withStatus('new'))} new`,
+    ...(hasKnown ? [`${known.length} known`] : []),
+    `${countEntries(withStatus('documented'))} documented`,
   ];
-  return sections
-    .filter(([, items]) => items.length > 0)
-    .map(([title, items, separator]) => {
-      const omitted = items.length - MAX_FINDINGS;
-      const rest = omitted > 0 ? [paint.dim(`  and ${omitted} more; --json lists all`)] : [];
-      return `${paint.bold(title)}\n${[...items.slice(0, MAX_FINDINGS), ...rest].join(separator)}`;
-    })
-    .join('\n\n');
+  const totals = [
+    `findings${versions.length > 0 ? ` in ${printable(versions.join(', '))}` : ''}: ${counts.join(', ')}`,
+    ...(known.some(({ faultClass }) => faultClass)
+      ? [paint.dim('  A known finding hides another bug with the same symptom and class of faults.')]
+      : []),
+  ];
+  return [
+    ...inFull(hasKnown ? 'new findings' : 'findings', 'new'),
+    ...inFull('documented weaknesses', 'documented'),
+    ...section('known findings', knownLines, '\n', limitFor(known)),
+    ...section(`known findings not seen in ${counted(runs, 'run')}`, unseenLines, '\n'),
+    ...(findings.length > 0 ? [totals.join('\n')] : []),
+  ].join('\n\n');
 }
 
 function entry(
@@ -236,7 +241,7 @@ function entry(
   };
   const rowsOf = (facts: readonly Pointer[]) => facts.map(([name, text]) => [paint.dim(name), text]);
   const otherEntry = (other: Finding) => [
-    `    the same ${other.isQuoted ? 'evidence' : 'symptom'}: ${other.id}  ${findingName(other, width / 2)}, ${counted(other.count, 'run')}`,
+    `    the same ${other.isQuoted ? 'evidence' : 'cause'}: ${other.id}  ${findingName(other, width / 2)}, ${counted(other.count, 'run')}`,
     ...(other.isQuoted || other.summary === finding.summary ? [] : evidenceLines(other, '      ')),
     table(rowsOf(factsOf(other, report)), '      '),
   ];

@@ -1,6 +1,6 @@
 import { counted } from '../../core/text/counts.ts';
 import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
-import type { Finding } from '../../search/findings/findings.ts';
+import type { Finding } from '../../search/findings/finding.ts';
 import {
   evidenceOf,
   type FindingReport,
@@ -47,17 +47,13 @@ export function findingSuite(
           kind: 'unknown',
         };
   const caseOf = (finding: Finding): SuiteCase => {
-    const { id, status, valid, kinds, resembles } = finding;
+    const { id, status, valid, kinds } = finding;
     const summary = evidenceOf(finding, MAX_NAME_LENGTH);
     const found = findingName(finding, MAX_NAME_LENGTH);
     const isAccepted = !isFailing(finding, hasKnown);
     return {
       ...defaults,
-      state: isAccepted
-        ? 'known'
-        : resembles || finding.fastest.isUnconfirmed
-          ? 'unknown'
-          : STATES[String(valid)]!,
+      state: isAccepted ? 'known' : finding.fastest.isUnconfirmed ? 'unknown' : STATES[String(valid)]!,
       found: `${hasKnown || status === 'documented' ? `${status}: ` : ''}${found}`,
       kind: valid === false ? kinds[0]! : String(valid),
       explanation: `${found}, ${frequencyOf(finding, runs)}${summary && `: ${summary}`}`,

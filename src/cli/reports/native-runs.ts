@@ -4,7 +4,7 @@ import { counted } from '../../core/text/counts.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import type { NativeTally } from '../../search/campaign/native/native-tally.ts';
 import { REQUESTS_LOG } from '../../search/campaign/native/protocol.ts';
-import type { Finding } from '../../search/findings/findings.ts';
+import type { Finding } from '../../search/findings/finding.ts';
 import type { Store } from '../../store/store.ts';
 
 /** Points to the requests of each native failure that belongs to a finding. */

@@ -2,7 +2,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunSummary } from '../../search/campaign/chunk.ts';
 import { Tally } from '../../search/campaign/tally.ts';
-import type { Reduction } from '../../search/findings/findings.ts';
+import type { Reduction } from '../../search/findings/finding.ts';
 import type { KnownFinding } from '../../search/findings/known-findings.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
 import type { Campaign, Cell, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
@@ -10,10 +11,11 @@ import type { Store } from '../../store/store.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
 import { causesOf, subjectOf, systemOf } from '../findings/causes.ts';
-import type { Finding, Reduction } from '../findings/findings.ts';
+import type { Finding, Reduction } from '../findings/finding.ts';
 import type { KnownFinding } from '../findings/known-findings.ts';
 import { ReductionQueue } from '../findings/reduction-queue.ts';
 import { causesFromSummary } from '../findings/summary-causes.ts';
+import { serverVersionOf } from '../findings/upstream.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { buildIdWith } from './build.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from './chunk.ts';
@@ -52,14 +54,22 @@ export class CampaignResults {
   protected readonly folder: CampaignFolder;
   private readonly failedTrials: RunSummary[] = [];
   private readonly build: string;
+  private readonly knownFile: string | undefined;
   protected readonly store: Store;
   private readonly began = performance.now();
   /** The real time that earlier processes spent on the resumed runs, in ms. */
   private earlierElapsed = 0;
 
   /** Opens the campaign in the store. Throws a `UsageError` when another process runs it. */
-  constructor(campaign: Campaign, store: Store, fresh: boolean, known?: readonly KnownFinding[]) {
+  constructor(
+    campaign: Campaign,
+    store: Store,
+    fresh: boolean,
+    known?: readonly KnownFinding[],
+    knownFile?: string,
+  ) {
     this.known = known;
+    this.knownFile = knownFile;
     this.campaign = campaign;
     this.store = store;
     this.cells = new Map(campaign.cells.map((cell) => [cellId(cell), cell]));
@@ -73,7 +83,7 @@ export class CampaignResults {
     for (const { focuses, resolved } of campaign.cells)
       if (focuses?.has(UPGRADES)) this.tally.coverage.add(resolved.spec, { struck: { versionChanges: 0 } });
     this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
-    this.reductions = new ReductionQueue(this.tally.findings, store, {
+    this.reductions = new ReductionQueue(this.tally.findings, {
       limit: this.limit,
       elapsed: () => this.elapsed,
       runTime: () => this.scheduler.runTime,
@@ -100,8 +110,10 @@ export class CampaignResults {
     const last = this.folder.record();
     const interrupted = last !== undefined && !last.ended && !fresh;
     if (interrupted && last.build === this.build) {
-      for (const [id, reduction] of Object.entries(last.reductions ?? {}))
-        this.tally.findings.addReduction(id, reduction as Reduction);
+      for (const [key, reduction] of Object.entries(last.reductions ?? {}) as [string, Reduction][]) {
+        this.tally.findings.addReduction(key, reduction);
+        this.reductions.spent += reduction.took ?? 0;
+      }
       this.folder.read((line) => this.restoreLine(line as IndexLine));
       for (const line of (last.failedTrials ?? []) as readonly RunSummary[])
         if (this.cells.has(line.cell)) this.addFailedTrial(line);
@@ -127,6 +139,16 @@ export class CampaignResults {
         this.campaign.cells.flatMap(({ resolved }) => [subjectOf(resolved), systemOf(resolved.spec)]),
       ),
     ];
+  }
+
+  /** The servers that have findings, with their versions. */
+  get versions(): string[] {
+    const cells = this.tally.findings.all.map(({ fastest }) => this.cells.get(fastest.cell)!.resolved);
+    const named = [...new Set(cells)].flatMap((test) => {
+      const version = serverVersionOf(test);
+      return version === undefined ? [] : `${basename(test.spec.system)} ${version}`;
+    });
+    return [...new Set(named)].sort();
   }
 
   get isEndless(): boolean {
@@ -196,10 +218,20 @@ export class CampaignResults {
     return findings;
   }
 
-  protected storeReduction(id: string, reduction: Reduction): void {
-    this.tally.findings.addReduction(id, reduction);
+  /** Failures that turned out to be known share a record for each case, so that the record does not grow with their number. */
+  protected storeReduction(reduction: Reduction): void {
+    const { findings } = this.tally;
+    const { of, cause, explainedBy = 'known', trials = 0, took = 0 } = reduction;
+    const key = `${of}: ${cause === undefined ? explainedBy : findings.reductions.size}`;
+    const earlier = findings.reductions.get(key);
+    const sums = {
+      trials: trials + (earlier?.trials ?? 0),
+      took: took + (earlier?.took ?? 0),
+      repeats: 1 + (earlier?.repeats ?? 0),
+    };
+    findings.addReduction(key, cause === undefined ? { ...reduction, ...sums } : reduction);
     this.folder.ensureOwn();
-    this.persist(() => this.writeRecord(false));
+    if (earlier === undefined) this.persist(() => this.writeRecord(false));
   }
 
   /** Stores and counts a trial of a reduction that has shown another failure. Returns the new findings. */
@@ -210,25 +242,28 @@ export class CampaignResults {
     return findings;
   }
 
-  /** Stores and counts the runs that are new. Failing runs are written before their index lines. Returns the new findings. */
+  /** Stores and counts the runs that are new. A few failing runs of each finding are written, before their index lines. Returns the new findings. */
   protected storeReports(reports: readonly RunReport[], chunk: Chunk, parts?: RunParts): Finding[] {
     this.folder.ensureOwn();
     const at = Math.round(this.elapsed);
     const lines: IndexLine[] = [];
-    const further: Finding[] = [];
+    const findings: Finding[] = [];
     for (const report of reports) {
       const summary = parts ? this.withParts(report, parts) : this.withCauses(report);
       const isSingle = this.isGeneral && chunk.spec.nodes === 1;
       const line = this.note(isSingle ? withoutReplicaDoubt(summary) : summary, summary.took ?? report.took);
       if (line === undefined) continue;
-      const run = this.persist(() => this.keep(report, chunk));
+      // With a fixed set of runs, the results must not depend on the order in which the runs end.
+      const isKept = line.valid === true || this.tally.needsRun(line, !this.isOpenEnded);
+      const run = isKept ? this.persist(() => this.keep(report, chunk)) : undefined;
       this.persist(() => report.sites && this.sites.add(chunk.spec, report.sites, at));
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
+      findings.push(...this.count(lines.at(-1)!));
       this.offer(lines.at(-1)!, report.whole);
-      further.push(...this.storeExtraFailures(report.further ?? [], chunk));
+      findings.push(...this.storeExtraFailures(report.further ?? [], chunk));
     }
     if (lines.length > 0) this.persist(() => this.folder.append(lines));
-    return [...lines.flatMap((line) => this.count(line)), ...further];
+    return findings;
   }
 
   /** Writes to the store, unless that has failed before. */
@@ -244,8 +279,9 @@ export class CampaignResults {
 
   private addFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
     this.failedTrials.push(line);
+    const findings = this.tally.addFailedTrial(line);
     this.offer(line, whole);
-    return this.tally.addFailedTrial(line);
+    return findings;
   }
 
   private withCauses(report: RunReport): RunSummary {
@@ -321,7 +357,12 @@ export class CampaignResults {
       ...(this.isGeneral && { isGeneral: true, plan: this.tally.plan }),
       ...(Object.keys(sites).length > 0 && { sites }),
       ...(Number.isFinite(this.total) ? { runs: this.total } : {}),
-      ...(this.known !== undefined && { known: this.known, subjects: this.subjects }),
+      ...(this.known !== undefined && {
+        known: this.known,
+        knownFile: this.knownFile,
+        subjects: this.subjects,
+      }),
+      ...(ended && this.versions.length > 0 && { versions: this.versions }),
       reductions:
         this.tally.findings.reductions.size > 0
           ? Object.fromEntries(this.tally.findings.reductions)

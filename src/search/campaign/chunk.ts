@@ -29,6 +29,8 @@ export interface Chunk {
   readonly untilInvalid: boolean;
   /** Set if a snapshot is unlikely to save time. */
   readonly skipsSnapshots?: boolean | undefined;
+  /** Set if the chunk should run before those that wait. */
+  readonly isUrgent?: boolean | undefined;
   /** Set if the seed stands for a batch of native runs. */
   readonly native?: NativeOptions | undefined;
   /** Set if each seed is a search of this many crash states. */
@@ -132,6 +134,8 @@ export interface Executor {
   readonly where: string;
   /** The maximum number of concurrent chunks. */
   capacity(): number;
+  /** The number of chunks that can run at once. Default: half of the capacity. */
+  threads?(): number;
   /** Performs a chunk. Returns fewer reports than seeds if it is stopped, and then calls `onStopped` for each run that had begun. */
   perform(chunk: Chunk, onStopped?: (run: StoppedRun) => void): Promise<readonly RunReport[]>;
   /** The longest CPU time for which an active run has made no progress, in ms. Absent if the executor cannot know that. */

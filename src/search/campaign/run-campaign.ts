@@ -6,7 +6,9 @@ import { isPast, type StoppedRun } from '../../run/pool/run-task.ts';
 import { FailoverFile } from '../../store/failover-file.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { Announcer } from '../findings/announcer.ts';
-import type { Finding } from '../findings/findings.ts';
+import type { Finding } from '../findings/finding.ts';
+import { performReduction } from '../findings/perform-reduction.ts';
+import type { Waiting } from '../findings/reduction-queue.ts';
 import { CampaignResults } from './campaign-results.ts';
 import type { Chunk, Executor, RunSummary } from './chunk.ts';
 import { probeKey } from './general/probe-key.ts';
@@ -15,7 +17,7 @@ import { FIRST_RUN_STALL, StoppedRuns } from './stopped-runs.ts';
 /** How often the time limit is checked between run completions, in ms. */
 const TIME_CHECK_INTERVAL = 200;
 
-/** A campaign with a known-findings file may exceed its time limit by this share, or by this many ms, to finish its reductions. */
+/** A campaign with a known-findings file may exceed its time limit by this share, or by this many ms, to judge its failures. */
 const GRACE = { share: 0.1, least: 30_000 };
 
 /** The real time for one run of a general campaign: a share of the campaign's time limit, within a range of ms. */
@@ -29,6 +31,9 @@ const SURVEY_SHARE = 0.75;
 
 /** The real time for a run that upgrades all nodes, until one such upgrade is complete. */
 const UPGRADE_TIME = { share: 0.5, most: 300_000 };
+
+/** A reduction runs one trial at a time for each 8 threads, and at most 4. */
+const TRIALS_AT_ONCE = { threads: 8, most: 4 };
 
 /** A general campaign gives up if its servers have started in none of this many runs. */
 const MAX_FAILED_STARTS = 6;
@@ -62,7 +67,7 @@ export interface CampaignListener {
 /** A running campaign. It dispatches runs and reductions to an executor until a stop rule ends it. */
 export class CampaignRun extends CampaignResults {
   readonly stopped = new StoppedRuns();
-  private readonly announcer = new Announcer(this.tally.findings);
+  private readonly announcer = new Announcer(this.tally.findings.known);
   /** Each with its choices, once they are drawn. */
   private readonly activeChunks = new Map<Chunk, RunParts | undefined>();
   /** Whether the time limit applies although no run has finished: a run hangs, or a search has made a trial. */
@@ -145,7 +150,7 @@ export class CampaignRun extends CampaignResults {
 
   get phase(): Phase {
     if (this.elapsed >= this.limit && !this.isOverdue) return 'first run overdue';
-    if (this.reductions.isBusy)
+    if (this.reductions.activeCount > 0)
       return this.isOverdue && this.isInGracePeriod ? 'reducing overdue' : 'reducing';
     if (this.isOverdue) return 'finishing';
     if (this.measuring > 0) return 'measuring';
@@ -157,10 +162,10 @@ export class CampaignRun extends CampaignResults {
     return this.elapsed >= this.limit && (this.tally.total.runs > 0 || this.mayStopFirstRun);
   }
 
-  /** Whether the campaign may go on after its time limit, because only a reduction can decide whether a failure is known. */
+  /** Whether the campaign may go on after its time limit, because only replays can decide whether a failure is known. */
   private get isInGracePeriod(): boolean {
     const end = this.limit + Math.max(GRACE.share * this.limit, GRACE.least);
-    return this.known !== undefined && this.reductions.hasProvisionalIds && this.elapsed < end;
+    return this.known !== undefined && this.reductions.isUndecided && this.elapsed < end;
   }
 
   /** Whether active runs may still make their final reads after the time limit. They have ended their workloads by then. */
@@ -183,18 +188,33 @@ export class CampaignRun extends CampaignResults {
       this.isStopped = true;
       return executor.driver?.finishEarly() ?? executor.stop();
     }
-    const { runs } = this.tally.total;
     const guidance = this.guidance();
     const isSurveying = guidance !== undefined && this.scheduler.isSurveying(guidance.undealt);
     const waitsForSurvey = isSurveying && this.elapsed < SURVEY_SHARE * this.limit;
     // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
-    if (this.isOpenEnded && !waitsForSurvey && this.reductions.isDue(runs, this.isOverdue))
-      return this.reduce(executor, listener, this.isOverdue);
+    const early = this.isOpenEnded && !waitsForSurvey && this.nextReduction(executor, this.isOverdue);
+    if (early) return this.reduce(early, executor, listener, this.isOverdue);
     const chunk = this.nextChunk(executor, guidance, isSurveying);
     if (chunk !== undefined) return this.performChunk(chunk, guidance?.avoided, executor, listener);
-    return this.activeChunks.size === 0 && this.reductions.isDue(runs, true)
-      ? this.reduce(executor, listener, true)
-      : undefined;
+    const isLast = this.activeChunks.size === 0 && (this.isOverdue || this.slotsFor(executor) > 0);
+    const late = isLast ? this.nextReduction(executor, true) : undefined;
+    return late && this.reduce(late, executor, listener, true);
+  }
+
+  /** Between the runs, reductions may take half of the threads. With a fixed set of runs, each depends on the results of the earlier ones. */
+  private nextReduction(executor: Executor, isFinal: boolean): Waiting | undefined {
+    const most = this.isOpenEnded ? threadsOf(executor) / widthOf(executor) / (isFinal ? 1 : 2) : 1;
+    if (this.reductions.activeCount >= Math.max(1, Math.floor(most))) return undefined;
+    const phase = this.isOverdue ? 'overdue' : isFinal ? 'after the runs' : 'between runs';
+    return this.reductions.take(phase, this.tally.total.runs);
+  }
+
+  /** How many chunks of ordinary runs may be active. None waits for a thread during a reduction, because trials would wait behind it. */
+  private slotsFor(executor: Executor): number {
+    const reserved = this.reductions.activeCount * widthOf(executor);
+    // A run that waited for a local thread would be drawn without the latest results.
+    const isTight = reserved > 0 || (this.isGeneral && executor.driver !== undefined);
+    return isTight ? threadsOf(executor) - reserved : executor.capacity();
   }
 
   private guidance(avoided?: Guidance['avoided']): Guidance | undefined {
@@ -204,21 +224,31 @@ export class CampaignRun extends CampaignResults {
     );
   }
 
-  private async reduce(executor: Executor, listener: CampaignListener, isFinal: boolean): Promise<void> {
-    const reduced = await this.reductions.perform(executor, {
+  private async reduce(waiting: Waiting, executor: Executor, listener: CampaignListener, isFinal: boolean) {
+    const { findings } = this.tally;
+    const reduction = await performReduction(waiting, {
+      findings,
+      queue: this.reductions,
+      store: this.store,
+      executor,
+      width: widthOf(executor),
       isFinal,
       isStopped: () => this.isStopped,
+      isOverdue: () => this.elapsed >= this.limit,
       onOtherFailure: (line, whole) => this.announce(this.storeFailedTrial(line, whole), listener),
-    });
-    if (reduced === undefined) return;
-    this.storeReduction(...reduced);
-    const finding = this.tally.findings.of(reduced[0]);
-    if (finding !== undefined && this.announcer.onReduced(reduced[0], finding)) listener.onFinding?.(finding);
+    }).finally(() => this.reductions.finish(waiting));
+    if (reduction === undefined) return;
+    this.storeReduction(reduction);
+    const finding = reduction.cause && findings.of(findings.known.findingOf(reduction));
+    if (finding !== undefined && this.announcer.onReduced(waiting.cause, finding))
+      listener.onFinding?.(finding);
   }
 
   private announce(findings: readonly Finding[], { onFinding }: CampaignListener): void {
     for (const finding of findings) {
-      const pending = finding.fastest.causes?.find(({ id }) => id === finding.id && this.reductions.has(id));
+      const pending = finding.fastest.causes?.find(
+        (cause) => cause.id === finding.id && this.reductions.isPending(cause),
+      );
       if (this.announcer.onSeen(finding, pending)) onFinding?.(finding);
     }
   }
@@ -229,11 +259,7 @@ export class CampaignRun extends CampaignResults {
     isSurveying: boolean,
   ): Chunk | undefined {
     const capacity = executor.capacity();
-    // A run that waited for a local thread would be drawn without the latest results.
-    const usual = this.isGeneral && executor.driver ? Math.ceil(capacity / 2) : capacity;
-    // Use fewer slots during a reduction. Its trials are sequential, and each would otherwise wait behind the queued chunks.
-    const slots = this.reductions.isBusy ? Math.floor(capacity / 2) - 1 : usual;
-    if (this.ending !== undefined || this.activeChunks.size >= slots) return undefined;
+    if (this.ending !== undefined || this.activeChunks.size >= this.slotsFor(executor)) return undefined;
     let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
     maxRuns -= this.tally.total.runs;
     for (const { seeds } of this.activeChunks.keys()) maxRuns -= seeds.length;
@@ -356,4 +382,12 @@ export class CampaignRun extends CampaignResults {
     if (this.isGeneral && this.isOpenEnded && this.neverStarts) return 'no start';
     return this.isOverdue ? 'time' : undefined;
   }
+}
+
+function threadsOf(executor: Executor): number {
+  return executor.threads?.() ?? Math.ceil(executor.capacity() / 2);
+}
+
+function widthOf(executor: Executor): number {
+  return Math.max(1, Math.min(TRIALS_AT_ONCE.most, Math.floor(threadsOf(executor) / TRIALS_AT_ONCE.threads)));
 }

@@ -4,8 +4,10 @@ import { closedFaultGaps } from '../../core/spec/gaps.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { COMPLETE_UPGRADE } from '../../run/judging/versions.ts';
 import type { Cause } from '../findings/causes.ts';
-import { type Finding, Findings } from '../findings/findings.ts';
+import type { Finding } from '../findings/finding.ts';
+import { Findings } from '../findings/findings.ts';
 import type { KnownFinding } from '../findings/known-findings.ts';
+import { isReplayable } from '../findings/reduction-queue.ts';
 import { causesFromSummary } from '../findings/summary-causes.ts';
 import type { RunSummary } from './chunk.ts';
 import { Avoidance } from './general/avoidance.ts';
@@ -111,7 +113,7 @@ export class Tally {
     }
     const causes = this.causesOf(line);
     this.avoidance.add(line, causes);
-    return line.valid === true ? [] : this.findings.add(line, spec, causes);
+    return line.valid === true ? [] : this.findings.add(line, spec, causes, isReplayable(spec, line));
   }
 
   /** Counts a failure outside the campaign's runs. Only a probe can fail although all of those runs pass. Returns the new findings. */
@@ -122,7 +124,14 @@ export class Tally {
       cell.failedProbes++;
       countKinds(cell, line);
     }
-    return this.findings.add(line, this.specs.get(line.cell)!, line.causes!);
+    const spec = this.specs.get(line.cell)!;
+    return this.findings.add(line, spec, line.causes!, isReplayable(spec, line));
+  }
+
+  /** Whether the store should keep a failing run that is about to be added. See `Findings.needsRun`. */
+  needsRun(line: RunSummary, keepsSmallest: boolean): boolean {
+    const spec = this.specs.get(line.cell)!;
+    return this.findings.needsRun(line, spec, this.causesOf(line), isReplayable(spec, line), keepsSmallest);
   }
 
   causesOf(line: RunSummary): readonly Cause[] {

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { commonestErrorIn } from '../../../checkers/any-run/common-errors.ts';
 import type { Anomaly } from '../../../checkers/checker.ts';
@@ -14,12 +13,18 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { ownSettings } from '../../core/world/server-parameters.ts';
 import type { Weakness } from '../../core/world/system.ts';
 import { locatingEvents } from '../../report/violation-time.ts';
-import { faultsBefore, identifyingFaults, isApartFromCrashes, isDamage } from './fault-names.ts';
-import { identifyingFiles, lostFilesBefore } from './lost-files.ts';
+import { isPath } from '../../run/user-files/user-module.ts';
+import { drawnSettings } from './drawn-settings.ts';
+import { worstClassOf } from './fault-classes.ts';
+import { faultsBefore } from './fault-names.ts';
+import { classId, findingId } from './finding-id.ts';
+import { formerId } from './former-ids.ts';
+import { pathFrom } from './known-findings.ts';
+import { lostFilesBefore } from './lost-files.ts';
 import {
+  broadKey,
   formerKeysOf,
-  isMissingData,
-  keyAfter,
+  isSpecific,
   normalized,
   type Symptom,
   summaryOf,
@@ -27,16 +32,18 @@ import {
 } from './symptoms.ts';
 import { type SourceReader, sourceReader, topFrame } from './top-frame.ts';
 import type { Variant } from './traits.ts';
-import { allows, weaknessesOf } from './upstream.ts';
+import { allows, upstreamBugOf, weaknessesOf } from './upstream.ts';
 
 /** One symptom of a run, with the faults that preceded it. Plain JSON data. */
 export interface Cause {
-  /** The ID that its finding has if all of `faults` turn out to be needed. Runs with the same ID are reduced only once. */
+  /** The ID that its finding has if it needs the worst of its faults, and no setting. */
   readonly id: string;
   /** The IDs that earlier releases may have given its finding. */
   readonly formerIds?: readonly string[] | undefined;
-  /** The system with its parameters; see `subjectOf`. */
+  /** See `subjectOf`. A symptom that identifies a bug by itself has the system without its parameters. */
   readonly subject: string;
+  /** The system's module or test file, relative to the working directory, so that a store can move to another machine. */
+  readonly test?: string | undefined;
   /** See `Symptom.key`. */
   readonly symptom: string;
   readonly kind: string;
@@ -46,33 +53,26 @@ export interface Cause {
   readonly faults: readonly string[];
   /** The disturbance of the trial in which a service crashed. */
   readonly trigger?: string | undefined;
-  /** The subset of `faults` that had no effect, such as kills of dead nodes. They are part of the ID, but are not shown. */
+  /** The subset of `faults` that had no effect, such as kills of dead nodes. */
   readonly ineffective?: readonly string[] | undefined;
-  /** The patterns of the files that lost unsynced changes, if they are part of the ID. */
+  /** The patterns of the files that lost unsynced changes. */
   readonly files?: readonly string[] | undefined;
-  /** Set if no crash coincided with the loss. Only its own reduction can then attribute it to a crash. */
-  readonly isApart?: true | undefined;
+  /** See `drawnSettings`. */
+  readonly settings?: readonly string[] | undefined;
   /** If this symptom is a consequence of another symptom in the same run, the ID of that symptom's cause. */
   readonly follows?: string | undefined;
   /** If this crash is a node's failed restarts, the ID of the crash that preceded them. */
   readonly restartsAfter?: string | undefined;
   /** Set if the system's documentation allows this failure. */
-  readonly documented?: Pick<Weakness, 'about' | 'source'> | undefined;
+  readonly documented?: Pick<Weakness, 'about' | 'source' | 'after'> | undefined;
+  /** The published bug of the server's version that this failure resembles. */
+  readonly upstream?: ReturnType<typeof upstreamBugOf>;
 }
 
-/**
- * Returns the causes of an invalid run. `test` is the campaign's test, without the settings that were drawn for this run. If
- * `neededFiles` is given, it is used instead of the files that the run lost.
- */
-export function causesOf(
-  test: ResolvedSpec,
-  outcome: Outcome,
-  history: History,
-  neededFiles?: readonly string[],
-): Cause[] {
-  // IDs are hashed from the real parameters, as in earlier releases.
-  const subject = subjectWith(test, test.spec);
+/** Returns the causes of an invalid run. `test` is the campaign's test, without the settings that were drawn for this run. */
+export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History): Cause[] {
   const weaknesses = weaknessesOf(test, outcome.spec);
+  const settings = drawnSettings(outcome.spec, test);
   const symptoms = symptomsOf(outcome);
   const sourceLine = sourceReader(dirname(outcome.spec.system), Object.keys(outcome.files ?? {}));
   const causeOf = (symptom: Symptom): Cause => {
@@ -83,78 +83,83 @@ export function causesOf(
     const undocumented = anomalies.filter((anomaly) => weaknessOf(anomaly) === undefined);
     const shown = undocumented.length > 0 ? undocumented : anomalies;
     const anomaly = shown[0]!;
-    const faults = faultsBefore(locatingEvents(anomaly, history), history);
-    const effective = faultsBefore(locatingEvents(anomaly, history), history, hadEffect);
+    const events = locatingEvents(anomaly, history);
+    const faults = faultsBefore(events, history);
+    const effective = faultsBefore(events, history, hadEffect);
     const ineffective = faults.filter((name) => !effective.includes(name));
+    const files = lostFilesBefore(events, history);
     const variants = variantsOf(symptom, shown, sourceLine).flatMap((variant) => inTrial(variant, outcome));
     const trigger = triggerIn(outcome.verdicts)?.needs;
-    const { kind, summary } = variants[0]!;
-    const cause = {
-      subject: subjectOf(test),
+    const weakness = weaknessOf(anomaly);
+    const upstream = upstreamBugOf(test, outcome.spec, key, anomaly, history);
+    const { id, subject } = identityOf(test, key, anomaly, effective);
+    return {
+      id: weakness ? findingId(subjectOf(test), 'documented', weakness.source) : id,
+      formerIds: formerIdsOf(subjectWith(test, test.spec), symptom, anomaly, { faults, files }),
+      subject: weakness ? subjectOf(test) : subject,
+      ...(isPath(test.spec.system) && { test: pathFrom('.', test.spec.system) }),
       symptom: key,
-      kind,
-      summary,
+      kind: variants[0]!.kind,
+      summary: variants[0]!.summary,
       variants,
       faults,
       ...(trigger && { trigger }),
       ...(ineffective.length > 0 && { ineffective }),
-    };
-    const weakness = weaknessOf(anomaly);
-    const documented = weakness && { about: weakness.about, source: weakness.source };
-    const primary = symptoms.find((other) => other.key === symptom.follows);
-    const formerKeys = formerKeysOf(primary ?? symptom);
-    if (primary !== undefined)
-      return {
-        id: findingId(subject, key, 'after', primary.key),
-        ...cause,
-        ...(formerKeys.length > 0 && {
-          formerIds: formerKeys.map((former) => findingId(subject, key, 'after', former)),
-        }),
-        follows: causeOf(primary).id,
-        documented,
-      };
-    const files =
-      symptom.isSpecific || documented
-        ? []
-        : (neededFiles ?? lostFilesBefore(locatingEvents(anomaly, history), history));
-    // Documented causes also include their faults in the ID, so that each set of faults is reduced. A reduction may show
-    // that the documented weakness is not the cause.
-    const parts = [
-      ...(symptom.isSpecific ? [] : identifyingFaults(faults)),
-      ...identifyingFiles(files),
-      ...(documented ? ['documented'] : []),
-    ];
-    const id = findingId(subject, keyAfter(symptom, faults.some(isDamage)), ...parts);
-    const origin = symptoms.find((other) => other.key === symptom.restartsAfter);
-    const common = {
-      ...cause,
       ...(files.length > 0 && { files }),
-      ...(origin && { restartsAfter: findingId(subject, origin.key) }),
-      documented,
-    };
-    if (formerKeys.length > 0)
-      return { id, ...common, formerIds: formerKeys.map((former) => findingId(subject, former, ...parts)) };
-    // A reduced run has only the faults that it needs.
-    const mayBeApart =
-      test.kind === 'system' &&
-      test.servers &&
-      outcome.spec.nodes > 1 &&
-      neededFiles === undefined &&
-      !documented;
-    if (mayBeApart && isMissingData(symptom) && isApartFromCrashes(anomaly, history))
-      return { id: findingId(subject, key, 'apart from crashes'), ...common, formerIds: [id], isApart: true };
-    // The message of an integrity check identifies a bug, as that of a crash does. Earlier releases used the faults instead.
-    const evidence = anomaly.kind === 'corrupt-state' && !documented && anomaly.error?.split('; ')[0];
-    const formerIds = evidence
-      ? [id]
-      : anomaly.formerSubtypes?.map((subtype) => findingId(subject, `${anomaly.kind} ${subtype}`, ...parts));
-    return {
-      id: evidence ? findingId(subject, key, normalized(evidence)) : id,
-      ...common,
-      ...(formerIds && { formerIds }),
+      ...(settings.length > 0 && { settings }),
+      ...(weakness && {
+        documented: {
+          about: weakness.about,
+          source: weakness.source,
+          ...(weakness.after && { after: weakness.after }),
+        },
+      }),
+      ...(upstream && { upstream }),
     };
   };
-  return symptoms.map(causeOf);
+  const causes = symptoms.map(causeOf);
+  const idOf = (key: string) => causes.find(({ symptom }) => symptom === key)!.id;
+  return symptoms.map(({ follows, restartsAfter }, i) => ({
+    ...causes[i]!,
+    ...(follows && { follows: idOf(follows) }),
+    ...(restartsAfter && { restartsAfter: idOf(restartsAfter) }),
+  }));
+}
+
+function identityOf(
+  test: ResolvedSpec,
+  key: string,
+  anomaly: Anomaly,
+  faults: readonly string[],
+): Pick<Cause, 'id' | 'subject'> {
+  // A weak configuration may corrupt its data where a strong configuration must not.
+  const isCorruption = anomaly.kind === 'corrupt-state';
+  if (isSpecific(key, anomaly.kind) && !isCorruption)
+    return { id: findingId(systemOf(test.spec), key), subject: systemOf(test.spec) };
+  const subject = subjectOf(test);
+  const id = isCorruption
+    ? findingId(subject, key, checkMessageOf(anomaly))
+    : classId(subject, broadKey(key), worstClassOf(faults));
+  return { id, subject };
+}
+
+/** The message of an integrity check identifies a bug, as that of a crash does. */
+function checkMessageOf({ error = '' }: Anomaly): string {
+  return normalized(error.split('; ')[0]!);
+}
+
+function formerIdsOf(
+  subject: string,
+  symptom: Symptom,
+  anomaly: Anomaly,
+  { faults, files = [] }: Pick<Cause, 'faults' | 'files'>,
+): string[] {
+  const { kind, formerSubtypes = [] } = anomaly;
+  const keys = [symptom.key, ...formerKeysOf(symptom), ...formerSubtypes.map((one) => `${kind} ${one}`)];
+  const withFaults = keys.map((key) => formerId(subject, key, faults, files));
+  if (kind === 'corrupt-state')
+    return [findingId(subject, symptom.key, checkMessageOf(anomaly)), ...withFaults];
+  return isSpecific(symptom.key, kind) ? keys.map((key) => findingId(subject, key)) : withFaults;
 }
 
 /** Splits the variant of a trial by its differences, or by the requests during which a service crashed. */
@@ -194,23 +199,14 @@ function variantsOf(symptom: Symptom, anomalies: readonly Anomaly[], sourceLine:
   return [...variants.values()];
 }
 
-/**
- * Whether `reduced` could explain `cause`: they share a symptom, and `cause` has all destructive faults and lost files of
- * `reduced`.
- */
-export function mayExplain(reduced: Cause, cause: Cause): boolean {
-  const [needed, present] = [identifyingFaults(reduced.faults), identifyingFaults(cause.faults)];
-  return (
-    reduced.subject === cause.subject &&
-    reduced.documented === undefined &&
-    !cause.isApart &&
-    // Replicas that merely differ do not explain a loss.
-    (reduced.kind !== 'unconverged' || cause.kind === 'unconverged') &&
-    keyAfter({ key: reduced.symptom }, true) === keyAfter({ key: cause.symptom }, true) &&
-    needed.some(isDamage) &&
-    needed.every((name) => present.includes(name)) &&
-    (reduced.files ?? []).every((file) => cause.files?.includes(file))
-  );
+/** Whether the class of faults that a cause needs is part of its identity. A cause without a summary comes from `causesFromSummary`. */
+export function dependsOnFaults({ symptom, kind, summary }: Cause): boolean {
+  return summary !== '' && !isSpecific(symptom, kind);
+}
+
+/** Whether another cause of the same run explains this one. */
+export function isConsequence({ follows, restartsAfter }: Cause): boolean {
+  return (follows ?? restartsAfter) !== undefined;
 }
 
 /** The faults that preceded a symptom and had an effect. */
@@ -221,11 +217,6 @@ export function effectiveFaults({ faults, ineffective = [] }: Cause): string[] {
 /** Whether the cause of an invalid run violates safety, unlike a crash or an outage. */
 export function isWrongData({ kind }: Pick<Cause, 'kind'>): boolean {
   return kind !== 'crashed' && propertyOf(kind) === 'safety';
-}
-
-/** Hashes the parts to eight hexadecimal digits. Users commit these IDs, so the result must not change between releases. */
-export function findingId(...parts: readonly string[]): string {
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
 }
 
 /** Names a system with its seeded bugs and, for a function test, the test's name. Omits the directory, so that a project can move. */

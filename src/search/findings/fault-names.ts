@@ -1,10 +1,6 @@
-import type { Anomaly } from '../../../checkers/checker.ts';
 import { type FaultSpan, faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { FAULT_KINDS, findFaultDeclaration, KINDS } from '../../core/faults/kinds.ts';
-import { lostWriteOf } from '../../report/lost-write.ts';
-import { rowAround } from '../../report/proof-row.ts';
-import { violationTime } from '../../report/violation-time.ts';
 
 export const POWER_LOSS: string = KINDS['disk/lose-unsynced'].finding[1];
 export const KILL: string = KINDS['process/kill'].finding[1];
@@ -43,35 +39,15 @@ export function lastEventOf(events: readonly number[], history: History): number
   return events.reduce((latest, i) => Math.max(latest, i, history.pair[i] ?? i), -1);
 }
 
-/**
- * Whether data went missing while only delays such as a partition were active, in a run that had kills or power losses at other
- * times. Those crashes are then probably not the cause.
- */
-export function isApartFromCrashes(anomaly: Anomaly, history: History): boolean {
-  const damage = faultsBefore(anomaly.ops, history).filter(isDamage);
-  if (damage.length === 0 || damage.some((name) => name !== KILL && name !== POWER_LOSS)) return false;
-  const from = Math.min(...anomaly.ops.map((i) => rowAround(history, i).start));
-  const to = lostWriteOf(anomaly, history)?.missed ?? violationTime(anomaly, history);
-  const active = faultsOf(history).spans.filter(({ begin, end }) => begin <= to && end >= from);
-  return (
-    active.length > 0 && active.every(({ kind }) => findFaultDeclaration(kind)?.finding?.[0] === 'delay')
-  );
-}
+/** The names of the faults that destroy state or break an assumption, sorted. */
+export const DAMAGE: readonly string[] = [
+  ...new Set(
+    FAULT_KINDS.map((kind) => findFaultDeclaration(kind)?.finding).flatMap((finding) =>
+      finding?.[0] === 'damage' ? finding[1] : [],
+    ),
+  ),
+].sort();
 
 export function isDamage(name: string): boolean {
-  return FAULT_KINDS.map((kind) => findFaultDeclaration(kind)?.finding).some(
-    (finding) => finding?.[0] === 'damage' && finding[1] === name,
-  );
-}
-
-/**
- * Reduces fault names to those that distinguish bugs. These are the destructive faults if there are any, and otherwise just
- * `delay` or `maintenance`. For example, `['kill', 'partition']` gives `['kill']`, and `['partition', 'pause']` gives
- * `['delay']`.
- */
-export function identifyingFaults(names: readonly string[]): string[] {
-  // A power loss includes a kill.
-  const damage = names.filter((name) => isDamage(name) && (name !== KILL || !names.includes(POWER_LOSS)));
-  if (damage.length > 0 || names.length === 0) return damage;
-  return names.every((name) => name.endsWith(MAINTENANCE)) ? ['maintenance'] : ['delay'];
+  return DAMAGE.includes(name);
 }

@@ -5,6 +5,8 @@ import * as z from 'zod';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { readText } from '../../core/spec/file/read-text.ts';
 import { ONLY_STRINGS, readYaml } from '../../core/spec/file/yaml-file.ts';
+import { COMMON_CLASSES, classOf } from './fault-classes.ts';
+import { DAMAGE } from './fault-names.ts';
 import { describedAnomaly, TRAITS } from './traits.ts';
 
 const FILE_DESCRIPTION = 'known-findings file';
@@ -28,6 +30,9 @@ const entrySchema = z.strictObject({
   finding: optional(z.string()),
   reason: optional(z.string()),
   link: optional(z.string()),
+  /** The class of faults and the names of the drawn settings that the finding needs. Both are part of its ID. */
+  needs: optional(z.enum([...new Set([...COMMON_CLASSES, ...DAMAGE.map(classOf)])])),
+  settings: listOf(z.string()),
   /** The anomaly kinds, top frames, errors and test files that were triaged. Any other value under this ID is new. */
   kinds: listOf(z.string()),
   frames: listOf(z.string()),
@@ -37,7 +42,7 @@ const entrySchema = z.strictObject({
   requests: listOf(z.string()),
   /** In the file, these paths are relative to the file. In memory, they are relative to the working directory. */
   tests: listOf(z.string()),
-  /** The IDs of the finding's consequences, and of failures that have been reduced to it before. */
+  /** Releases up to 0.9.0 listed the IDs of the finding's consequences. */
   also: listOf(id),
 });
 
@@ -49,6 +54,9 @@ const fileSchema = z.strictObject({
 
 /** An entry of a known-findings file. */
 export type KnownFinding = z.output<typeof entrySchema>;
+
+/** The reason of an entry that `--update-known` has added. */
+export const UNTRIAGED = 'not triaged yet';
 
 const HEADER = `# Findings that do not fail a test or a campaign with \`--known\`. Give each a reason or a link, and delete it once it is fixed.
 findings:
@@ -72,18 +80,33 @@ export function pathFrom(directory: string, path: string): string {
   return relative(directory, path).replaceAll(sep, '/');
 }
 
-/** Returns the file's text with these entries added. The lists of an existing entry gain values, and the rest of the file is preserved. */
-export function withKnownFindings(file: string, entries: readonly KnownFinding[]): string {
+/**
+ * Returns the file's text with these entries added, and the IDs of the entries that have changed. The lists of an existing entry gain
+ * values, and the rest of the file is preserved.
+ */
+export function withKnownFindings(
+  file: string,
+  entries: readonly KnownFinding[],
+): { text: string; changed: Set<string> } {
   const text = existsSync(file) ? readText(file, FILE_DESCRIPTION) : '';
   const document: Document = parseDocument(text.trim() === '' ? HEADER : text, ONLY_STRINGS);
   if (!isSeq(document.get('findings'))) document.set('findings', document.createNode([]));
   const list = document.get('findings') as YAMLSeq;
   list.flow = false;
   const nodes = new Map(list.items.filter((item) => isMap(item)).map((item) => [item.get('id'), item]));
-  for (const { kinds, frames, errors, differences, requests, tests, also, ...fields } of entries) {
+  const changed = new Set<string>();
+  for (const { kinds, frames, errors, differences, requests, tests, ...fields } of entries) {
     let node = nodes.get(fields.id);
-    if (node === undefined) list.add((node = document.createNode(fields) as YAMLMap));
+    const before = JSON.stringify(node);
+    if (node === undefined) {
+      list.add((node = document.createNode(fields) as YAMLMap));
+      if (fields.settings !== undefined)
+        node.set('settings', document.createNode(fields.settings, { flow: true }));
+    }
     const existing = entrySchema.parse(node.toJS(document));
+    if (existing.needs === undefined && fields.needs !== undefined) node.set('needs', fields.needs);
+    if (existing.reason === UNTRIAGED && fields.reason !== undefined) node.set('reason', fields.reason);
+    if (existing.link === undefined && fields.link !== undefined) node.set('link', fields.link);
     const described = existing.kinds === undefined ? describedAnomaly(existing.finding) : undefined;
     const added = {
       kinds: kinds && described !== undefined ? [described, ...kinds] : kinds,
@@ -92,18 +115,18 @@ export function withKnownFindings(file: string, entries: readonly KnownFinding[]
       differences,
       requests,
       tests: tests?.map((path) => pathFrom(dirname(file), path)),
-      also,
     };
-    for (const name of [...TRAITS, 'also'] as const) {
+    for (const name of TRAITS) {
       const listed = existing[name] ?? [];
       const values = [...new Set([...listed, ...(added[name] ?? [])])];
-      const flow = name === 'kinds' || name === 'tests' || name === 'also';
+      const flow = name === 'kinds' || name === 'tests';
       if (values.some((value) => !listed.includes(value)))
         node.set(name, document.createNode(values, { flow }));
     }
+    if (JSON.stringify(node) !== before) changed.add(fields.id);
   }
   quoteNumericIds(document);
-  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  return { text: document.toString({ lineWidth: 0, flowCollectionPadding: false }), changed };
 }
 
 /** Other YAML readers would take an ID such as `01234567` or `1234e567` for a number. */

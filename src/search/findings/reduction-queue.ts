@@ -1,36 +1,29 @@
-import { join } from 'node:path';
 import type { Cell } from '../../core/spec/campaign/campaign.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { keepRecipe, keepSymptom } from '../../run/stored-runs/recipe-spec.ts';
-import { resolveStoredSpec } from '../../run/stored-runs/resolve-stored-spec.ts';
-import { isFile } from '../../store/plain-file.ts';
-import { SPEC_FILE } from '../../store/run-folder.ts';
-import type { Store } from '../../store/store.ts';
-import {
-  type Executor,
-  isSmaller,
-  type RunReport,
-  type RunSummary,
-  type WholeRun,
-} from '../campaign/chunk.ts';
-import { declaredCrashLimit } from '../crash-points/search.ts';
-import { type Cause, isWrongData } from './causes.ts';
-import type { Findings, Reduction } from './findings.ts';
-import { type Failing, isSlow, reduce } from './reduce.ts';
-import { shrinkFinding } from './shrink-finding.ts';
+import { isSmaller, type RunSummary, type WholeRun } from '../campaign/chunk.ts';
+import { type Cause, dependsOnFaults, effectiveFaults, isConsequence, isWrongData } from './causes.ts';
+import { severityOf, worstClassOf } from './fault-classes.ts';
+import type { Findings } from './findings.ts';
+import { isSlow } from './script-trials.ts';
+import { broadKey, explainingKeys, LOSS } from './symptoms.ts';
 
-/** The share of a campaign's time on its threads that goes to reductions. */
-const SHARE = 0.15;
-
-/** The share for a cause that may reduce to a known finding. It fails the campaign until it does, so its reduction is also never cut short. */
-const DECISIVE_SHARE = 0.5;
+/** The shares of a campaign's time on its threads for all reductions, and for those that decide which findings there are. */
+export const SHARE = { usual: 0.15, urgent: 0.35 };
 
 /** Even a short campaign may finish reductions and shrink runs for this long in all, in ms. */
 const MIN_TIME = 20_000;
 
 /** After its last run, a campaign may make this many trials per run, and these further trials. */
-const FINAL_TRIALS = { perRun: 1 / 3, simulated: 400, traced: 30 };
+const FINAL_TRIALS = { perRun: 1 / 3, simulated: 400, traced: 60 };
+
+/** The most failing runs that wait: for each case, and in memory. */
+const MAX_WAITING = { perCase: 3, inMemory: 100 };
+
+/** Why a failure waits, the most pressing reason first. The first two decide the findings and the exit code. */
+const NEED = { class: 0, firstReplay: 1, explanation: 2, furtherReplay: 3 } as const;
+type Need = (typeof NEED)[keyof typeof NEED];
 
 /** The times of a campaign, in ms. */
 export interface TimeBudget {
@@ -41,176 +34,163 @@ export interface TimeBudget {
   runTime(): number;
 }
 
-export interface ReductionOptions {
-  /** Whether the campaign will make no more runs. */
-  readonly isFinal: boolean;
-  isStopped(): boolean;
-  /** Receives each stored trial that has shown something which no run of the campaign has. */
-  onOtherFailure(line: RunSummary, whole: WholeRun): void;
-}
-
-/** The most failing runs that wait in memory. */
-const MAX_WAITING = 100;
-
-/** A failing run that awaits reduction. After a campaign resumes, the run is only in the store and `whole` is undefined. */
-interface Waiting extends Omit<Failing, 'whole'> {
+/** A failing run that awaits its judgement. Without `whole`, the run is only in the store. */
+export interface Waiting {
+  readonly test: ResolvedSpec;
+  readonly cause: Cause;
   readonly line: RunSummary;
   readonly whole: WholeRun | undefined;
 }
 
-/** Queues a campaign's failing runs for reduction. It keeps the smallest run of each cause that is neither reduced nor known. */
-export class ReductionQueue {
-  private readonly findings: Findings;
-  private readonly store: Store;
-  private readonly waiting = new Map<string, Waiting>();
-  private current: Cause | undefined;
-  private readonly budget: TimeBudget;
+/** Whether a run can be replayed as a script. Real-time runs do not replay, and a script cannot express crash points and trials. */
+export function isReplayable({ world, crash, interleave, trial }: TestSpec, line: RunSummary): boolean {
+  const isSearch = (crash ?? interleave ?? trial ?? line.trials) !== undefined;
+  // A native failure has been shrunk already.
+  return isSimulated(world) && !isSearch && line.native?.failure === undefined;
+}
 
-  constructor(findings: Findings, store: Store, budget: TimeBudget) {
+/** Chooses which failing runs of a campaign are judged and reduced, and when. */
+export class ReductionQueue {
+  /** The ms that trials have taken in this process and in earlier ones, also for active reductions. */
+  spent = 0;
+  private readonly findings: Findings;
+  private readonly budget: TimeBudget;
+  private readonly waiting = new Map<string, Waiting[]>();
+  private readonly active = new Map<Waiting, Need>();
+
+  constructor(findings: Findings, budget: TimeBudget) {
     this.budget = budget;
     this.findings = findings;
-    this.store = store;
   }
 
-  get isBusy(): boolean {
-    return this.current !== undefined;
+  get activeCount(): number {
+    return this.active.size;
   }
 
-  /** Whether an undocumented cause waits or is being reduced. Until that is done, its finding's ID is provisional. */
-  get hasProvisionalIds(): boolean {
-    const causes = [this.current, ...[...this.waiting.values()].map(({ cause }) => cause)];
-    return causes.some((cause) => cause !== undefined && cause.documented === undefined);
+  /** Whether a failure waits, or is being judged, on which the findings depend. */
+  get isUndecided(): boolean {
+    const needs = [...this.active.values(), ...this.firstOfEachCase().map(({ cause }) => this.needOf(cause))];
+    return needs.some(isUrgent);
   }
 
-  has(id: string): boolean {
-    return this.waiting.has(id) || id === this.current?.id;
+  /** Whether the first judgement of this cause's case is still to come. */
+  isPending(cause: Cause): boolean {
+    const key = this.findings.caseOf(cause);
+    const isQueued =
+      this.waiting.has(key) || [...this.active.keys()].some((one) => this.findings.caseOf(one.cause) === key);
+    return isQueued && this.findings.reductionsOf(cause).length === 0;
   }
 
   offer(line: RunSummary, { resolved: test }: Cell, whole?: WholeRun): void {
-    // Skip real-time runs, which do not replay, and crash points and trials, which a script cannot express.
-    const { world, crash, interleave, trial } = test.spec;
-    if (!isSimulated(world) || (crash ?? interleave ?? trial) !== undefined || line.run === undefined) return;
-    const isSteered = line.trial !== undefined && line.trials === undefined;
-    if (!isSteered && declaredCrashLimit(test) !== undefined) return;
-    // A native failure has been shrunk already.
-    if (line.native?.failure !== undefined) return;
+    if (!isReplayable(test.spec, line)) return;
     for (const cause of line.causes ?? []) {
-      if (cause.id === this.current?.id || !this.findings.needsReduction(cause)) continue;
-      const queued = this.waiting.get(cause.id);
-      if (queued === undefined ? this.waiting.size < MAX_WAITING : isSmaller(line, queued.line))
-        this.waiting.set(cause.id, { test, cause, whole, line });
+      if (this.needOf(cause) === undefined) continue;
+      const key = this.findings.caseOf(cause);
+      const queued = this.waiting.get(key) ?? [];
+      const inMemory = [...this.waiting.values()].flat().filter((one) => one.whole !== undefined).length;
+      const hasRoom = inMemory < MAX_WAITING.inMemory || (queued.length === 0 && line.run === undefined);
+      if (line.run === undefined && !(hasRoom && whole)) continue;
+      const runs = [...queued, { test, cause, line, whole: hasRoom ? whole : undefined }];
+      runs.sort((a, b) => (isSmaller(a.line, b.line) ? -1 : 1));
+      this.waiting.set(key, runs.slice(0, dependsOnFaults(cause) ? MAX_WAITING.perCase : 1));
     }
-  }
-
-  /** Whether a reduction may start after this many runs. `isFinal` means that the campaign will make no more runs. */
-  isDue(runs: number, isFinal: boolean): boolean {
-    const next = this.next();
-    if (next === undefined || this.isBusy) return false;
-    const isDecisive = this.isDecisive(next.cause);
-    const spent = this.sumOf('took');
-    if (!isFinal) return spent <= (isDecisive ? DECISIVE_SHARE : SHARE) * (this.budget.runTime() + spent);
-    const isTraced = next.whole === undefined ? next.test.spec.world === 'virtual' : isSlow(next.whole);
-    const earned = runs * (isDecisive ? 1 : FINAL_TRIALS.perRun);
-    return this.sumOf('trials') <= earned + FINAL_TRIALS[isTraced ? 'traced' : 'simulated'];
   }
 
   /**
-   * Reduces the next run, one trial at a time, until that is done or has used up the share of the whole campaign. A new finding is then
-   * shrunk with what is left of the share so far. Resolves to its cause's ID and the result, or to undefined if the campaign has stopped.
+   * Removes the failure whose turn it is, and counts it as active until `finish`. Between the runs of a campaign, reductions get a share of
+   * its time. After the last run, they get a number of trials, and after the time limit, only the urgent ones remain.
    */
-  async perform(
-    executor: Executor,
-    { isFinal, isStopped, onOtherFailure }: ReductionOptions,
-  ): Promise<[string, Reduction] | undefined> {
-    const { test, cause, line, whole: inMemory } = this.next()!;
-    this.waiting.delete(cause.id);
-    this.current = cause;
-    const { limit, elapsed, runTime } = this.budget;
-    const before = this.sumOf('took');
-    let took = 0;
-    /** Whether reductions have used their share of this multiple of the time so far. */
-    const exceeds = (multiple: number) =>
-      !isFinal && before + took > Math.max(MIN_TIME, SHARE * (runTime() + before + took) * multiple);
-    let isUnfinished = false;
-    let latest: RunReport | undefined;
-    const perform = async (spec: TestSpec | undefined) => {
-      if (spec === undefined || isStopped()) return undefined;
-      const chunk = { cell: line.cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
-      [latest] = await executor.perform(chunk);
-      took += Math.round(latest?.took ?? 0);
-      return latest?.line.valid === false ? latest.whole : undefined;
-    };
-    let trials = 0;
-    const trial = async (spec: TestSpec) => {
-      isUnfinished ||= !this.isDecisive(cause) && exceeds(limit / elapsed());
-      if (isUnfinished) return undefined;
-      trials++;
-      return perform(spec);
-    };
-    const onOtherCauses = (causes: readonly Cause[]) => {
-      if (causes.every((other) => this.findings.has(other, test.spec))) return;
-      const whole = latest!.whole!;
-      const run = this.store.keep(whole.outcome, whole.history, {
-        logs: whole.logs,
-        suffix: 'while-reducing',
-      });
-      keepRecipe(this.store, line.run!, run);
-      onOtherFailure({ ...latest!.line, causes, run, isTrial: true }, whole);
-    };
-    try {
-      const whole = inMemory ?? (await perform(await this.storedSpec(line.run!)));
-      const isSame = whole !== undefined && whole.outcome.fingerprint === line.fingerprint;
-      const reduced = isSame
-        ? await reduce({ test, cause, whole }, { perform: trial, onOtherCauses })
-        : undefined;
-      // Discard an interrupted reduction, because its skipped trials look like passes.
-      if (isStopped()) return undefined;
-      if (reduced === undefined) return [cause.id, { trials, took }];
-      const isOver = () => isStopped() || exceeds(1) || elapsed() >= limit;
-      const small =
-        this.findings.isNew(reduced.cause) && !isUnfinished
-          ? await shrinkFinding({ test, cause, whole: whole! }, reduced, perform, isOver)
-          : reduced;
-      const { outcome, history, logs } = small.whole;
-      const run = this.store.keep(outcome, history, { logs, suffix: 'reduced' });
-      keepRecipe(this.store, line.run!, run);
-      keepSymptom(this.store, run, small.cause.symptom);
-      const { system } = test.spec;
-      const events = outcome.counts.events ?? 0;
-      const { whole: _, ...result } = small;
-      const reduction = { trials, took, system, ...result, run, events };
-      if (isUnfinished) return [cause.id, { ...reduction, isUnfinished: true }];
-      return [cause.id, small === reduced ? reduction : { ...reduction, isShrunk: true }];
-    } finally {
-      this.current = undefined;
-    }
+  take(phase: 'between runs' | 'after the runs' | 'overdue', runs: number): Waiting | undefined {
+    const next = this.next();
+    if (next === undefined) return undefined;
+    const { cause, whole, test } = next;
+    const need = this.needOf(cause)!;
+    const isTraced = whole === undefined ? test.spec.world === 'virtual' : isSlow(whole);
+    const trials = [...this.findings.reductions.values()].reduce((sum, one) => sum + (one.trials ?? 0), 0);
+    const isDue = isUrgent(need)
+      ? phase !== 'between runs' || !this.isOutOfTime(cause)
+      : phase === 'between runs'
+        ? this.spent <= SHARE.usual * (this.budget.runTime() + this.spent)
+        : phase === 'after the runs' &&
+          trials <= runs * FINAL_TRIALS.perRun + FINAL_TRIALS[isTraced ? 'traced' : 'simulated'];
+    if (!isDue) return undefined;
+    const key = this.findings.caseOf(cause);
+    const others = this.waiting.get(key)!.filter((one) => one !== next);
+    if (others.length > 0) this.waiting.set(key, others);
+    else this.waiting.delete(key);
+    this.active.set(next, need);
+    return next;
   }
 
-  private isDecisive(cause: Cause): boolean {
-    return !cause.documented && this.findings.mayBeKnown(cause);
+  finish(taken: Waiting): void {
+    this.active.delete(taken);
   }
 
-  private sumOf(field: 'trials' | 'took'): number {
-    return [...this.findings.reductions.values()].reduce(
-      (sum, reduction) => sum + (reduction[field] ?? 0),
-      0,
-    );
+  /** Whether reductions have used their share of the whole campaign. A failure that may be known would fail the job, so it has no limit. */
+  isOutOfTime(cause: Cause): boolean {
+    if (this.findings.known.accepted(cause).length > 0 || cause.documented) return false;
+    const { limit, elapsed } = this.budget;
+    return this.exceeds(SHARE[dependsOnFaults(cause) ? 'urgent' : 'usual'] * (limit / elapsed()));
   }
 
-  /** The spec of a stored run; undefined if the user has deleted it. */
-  private async storedSpec(run: string): Promise<TestSpec | undefined> {
-    const file = join(this.store.folderOf(run), SPEC_FILE);
-    return isFile(file) ? (await resolveStoredSpec(file)).spec : undefined;
+  /** Whether reductions have taken more than this share of the time so far. */
+  exceeds(share: number): boolean {
+    return this.spent > Math.max(MIN_TIME, share * (this.budget.runTime() + this.spent));
   }
 
-  /** Causes without a likely explanation come first, among those wrong data, and then cheap runs. Documented weaknesses come last. */
+  /** Undefined if a failure needs no replay. */
+  private needOf(cause: Cause): Need | undefined {
+    const { findings } = this;
+    if (isConsequence(cause)) return undefined;
+    if (cause.documented) return cause.documented.after === undefined ? undefined : NEED.furtherReplay;
+    const entry = findings.entryOf(cause);
+    const isJudged = findings.reductionsOf(cause).length > 0;
+    if (!dependsOnFaults(cause)) return entry || isJudged ? undefined : NEED.explanation;
+    const worst = worstClassOf(effectiveFaults(cause));
+    const suspects = findings.known.suspectsOf(cause);
+    if (entry !== undefined && entry.needs === undefined) return undefined;
+    if (isJudged || suspects.some(({ needs }) => needs === worst)) return NEED.furtherReplay;
+    return suspects.length === 0 ? NEED.class : NEED.firstReplay;
+  }
+
+  private firstOfEachCase(): Waiting[] {
+    return [...this.waiting.values()].map(([first]) => first!);
+  }
+
+  /**
+   * Losses come first, because they explain other symptoms, and then the runs with the mildest faults, whose classes are the easiest to
+   * find. While one failure gets its class, others that it may explain wait.
+   */
   private next(): Waiting | undefined {
-    const rank = ({ cause }: Waiting) =>
-      (cause.documented ? 4 : 0) +
-      (this.findings.hasExplanation(cause) ? 2 : 0) +
-      (isWrongData(cause) ? 0 : 1);
-    return [...this.waiting.values()].sort(
-      (a, b) => rank(a) - rank(b) || a.line.events - b.line.events || (a.cause.id < b.cause.id ? -1 : 1),
-    )[0];
+    const isBlocked = ({ cause }: Waiting) =>
+      [...this.active].some(
+        ([{ cause: other }, need]) =>
+          (need === NEED.class &&
+            other.subject === cause.subject &&
+            explainingKeys(cause.symptom).includes(broadKey(other.symptom))) ||
+          (need !== NEED.furtherReplay && this.findings.caseOf(other) === this.findings.caseOf(cause)),
+      );
+    const ranked = this.firstOfEachCase().flatMap((waiting) => {
+      const { cause, line } = waiting;
+      const need = this.needOf(cause);
+      if (need === undefined) this.waiting.delete(this.findings.caseOf(cause));
+      if (need === undefined || isBlocked(waiting)) return [];
+      const faults = effectiveFaults(cause);
+      const judged = this.findings.reductionsOf(cause).reduce((sum, { repeats = 1 }) => sum + repeats, 0);
+      const danger = broadKey(cause.symptom) === LOSS ? 0 : isWrongData(cause) ? 1 : 2;
+      return {
+        waiting,
+        rank: [need, judged, danger, severityOf(worstClassOf(faults)), faults.length, line.events],
+      };
+    });
+    return ranked.sort(
+      (a, b) =>
+        a.rank.map((value, i) => value - b.rank[i]!).find((difference) => difference !== 0) ??
+        (isSmaller(a.waiting.line, b.waiting.line) ? -1 : 1),
+    )[0]?.waiting;
   }
+}
+
+function isUrgent(need: Need | undefined): boolean {
+  return need === NEED.class || need === NEED.firstReplay;
 }

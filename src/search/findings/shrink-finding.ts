@@ -6,21 +6,24 @@ import { safeCandidate } from '../shrink/safe-candidate.ts';
 import { shrinkFunctionTest } from '../shrink/shrink-function-test.ts';
 import { shrinkRun } from '../shrink/shrink-run.ts';
 import { historyOf, type TrialResult } from '../shrink/trial-runs.ts';
-import { causesOf } from './causes.ts';
-import { type Failing, isSlow, type Reduced, type Trials } from './reduce.ts';
+import { causesOf, effectiveFaults } from './causes.ts';
+import { worstClassOf } from './fault-classes.ts';
+import { type Failing, isSlow, type TrialRunner } from './script-trials.ts';
 import { symptomsOf } from './symptoms.ts';
 
 /** The most trials for one finding. */
 const MAX_TRIALS = { simulated: 200, traced: 30 };
 
+type Reduced = Pick<Failing, 'cause' | 'whole'>;
+
 /**
  * Shrinks a reduced run as `momus shrink` would, until `isOver` or a limit of trials ends the search, and returns the smallest run so
- * far. Nobody reviews the result before it stands for the finding, so it must have the same ID and no further symptom.
+ * far. Nobody reviews the result before it stands for the finding, so it must have the same class of faults and no further symptom.
  */
 export async function shrinkFinding(
   { test, whole: original }: Failing,
   reduced: Reduced,
-  perform: Trials['perform'],
+  perform: TrialRunner['perform'],
   isOver: () => boolean,
 ): Promise<Reduced> {
   const { cause, whole } = reduced;
@@ -33,17 +36,18 @@ export async function shrinkFinding(
 
   const asSameFinding = (run: WholeRun | undefined): Reduced | undefined => {
     if (run === undefined || run.outcome.beyond.length > whole.outcome.beyond.length) return undefined;
-    const history = historyOf(run);
-    const seen = causesOf(test, run.outcome, history);
-    const lostFiles = seen.find(({ symptom }) => symptom === cause.symptom)?.files ?? [];
-    const neededFiles = (cause.files ?? []).filter((file) => lostFiles.includes(file));
-    const match = causesOf(test, run.outcome, history, neededFiles).find(
-      ({ id, variants }) => id === cause.id && variants?.[0]?.frame === cause.variants?.[0]?.frame,
+    const seen = causesOf(test, run.outcome, historyOf(run));
+    const match = seen.find(
+      (other) =>
+        other.symptom === cause.symptom &&
+        (other.follows ?? other.documented) === undefined &&
+        worstClassOf(effectiveFaults(other)) === worstClassOf(effectiveFaults(cause)) &&
+        other.variants?.[0]?.frame === cause.variants?.[0]?.frame,
     );
     const hasOthers = seen.some(({ symptom }) => !symptoms.some(({ key }) => key === symptom));
     // A later campaign does not shrink a known finding, so its entry must cover the variants of the unshrunk run.
     return match && !hasOthers
-      ? { ...reduced, whole: run, cause: { ...match, variants: cause.variants } }
+      ? { whole: run, cause: { ...match, id: cause.id, variants: cause.variants } }
       : undefined;
   };
   const runOne = async (candidate: TestSpec): Promise<TrialResult> => {

@@ -1,7 +1,8 @@
 import { nameIn } from '../../../checkers/blind-spot.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunSummary } from '../campaign/chunk.ts';
-import { type Cause, findingId, systemOf } from './causes.ts';
+import { type Cause, systemOf } from './causes.ts';
+import { findingId } from './finding-id.ts';
 import { normalized } from './symptoms.ts';
 
 /** The blind spots that quote an error after their first colon. */

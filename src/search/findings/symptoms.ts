@@ -14,8 +14,6 @@ import { type SourceReader, sourceReader } from './top-frame.ts';
 export interface Symptom {
   /** Identifies the symptom across runs, seeds and releases. It contains no counterexample and no wording of a checker. */
   readonly key: string;
-  /** Whether the symptom alone identifies a bug, as the message of a crash does. Otherwise the faults that it needs are part of the identity. */
-  readonly isSpecific: boolean;
   /** The anomalies with this symptom. */
   readonly anomalies: readonly [Anomaly, ...Anomaly[]];
   /** The key of another symptom of the run that explains this one. */
@@ -25,9 +23,10 @@ export interface Symptom {
 }
 
 /** Keys of the symptoms that span several kinds of anomalies. Which kind a bug produces depends mostly on the workload. */
-const LOSS = 'lost data';
-const STALENESS = 'stale data';
+export const LOSS = 'lost data';
+export const STALENESS = 'stale data';
 export const ISOLATION = 'isolation';
+export const OUTAGE = 'outage';
 
 /** The prefix of the key of a violated invariant. */
 const INVARIANT = 'invariant ';
@@ -63,26 +62,52 @@ const FAILED_INTEGRITY: ReadonlySet<string> = new Set(['corrupt-state', 'diverge
 const SPECIFIC_KINDS =
   /^(hung-shutdown|watch-.*|early-progress|progress-order|wrong-previous|wrong-compaction|future-revision|lock-without-lease|lease-revived|livelock|forbidden-line|race|half-done|unhandled-conflict|(early|late)-expiry)$/;
 
+/** The keys of symptoms in which a log has lost messages. */
+const LOST_MESSAGES = /^(inconsistent-offsets|never-delivered)\b/;
+
+/** The keys of symptoms that lost data can cause, but that other bugs cause too. */
+const SIGNS_OF_LOSS = /^(stale data|diverged|nonmonotonic-send|poll-skip)\b/;
+
 const MAX_MESSAGE_LENGTH = 200;
+
+/** The symptom by which findings are grouped. All outages are one symptom, and so is all lost data. */
+export function broadKey(key: string): string {
+  return LOST_MESSAGES.test(key) ? LOSS : /^(never-|unresponsive)/.test(key) ? OUTAGE : key;
+}
+
+/** The broad keys of the findings that can explain a symptom, the most severe first. */
+export function explainingKeys(key: string): string[] {
+  return SIGNS_OF_LOSS.test(key) ? [LOSS, key] : [broadKey(key)];
+}
+
+/** Whether a symptom alone identifies a bug, as the message of a crash does. Otherwise the faults that it needs are part of its identity. */
+export function isSpecific(key: string, kind: string): boolean {
+  return (
+    !key.startsWith(INVARIANT) &&
+    (kind === 'crashed' || kind === 'corrupt-state' || SPECIFIC_KINDS.test(kind))
+  );
+}
 
 /** The symptoms of an invalid run, each once, in the order of its verdicts. */
 export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'>): Symptom[] {
-  const found = new Map<string, Identity & { anomalies: [Anomaly, ...Anomaly[]]; isLiveness: boolean }>();
+  const found = new Map<string, { key: string; anomalies: [Anomaly, ...Anomaly[]]; isLiveness: boolean }>();
   const sourceLine = sourceReader(dirname(spec.system));
   for (const verdict of verdicts)
     for (const anomaly of violationsOf(verdict)) {
-      const identity = identityOf(anomaly, verdict, sourceLine);
+      const key = keyOf(anomaly, verdict, sourceLine);
       const isLiveness = verdict.property === 'liveness';
-      if (found.has(identity.key)) found.get(identity.key)!.anomalies.push(anomaly);
-      else found.set(identity.key, { ...identity, anomalies: [anomaly], isLiveness });
+      if (found.has(key)) found.get(key)!.anomalies.push(anomaly);
+      else found.set(key, { key, anomalies: [anomaly], isLiveness });
     }
   const crashes = [...found.values()].filter(({ anomalies }) => anomalies[0].kind === 'crashed');
   const timesOf = ({ anomalies }: Pick<Symptom, 'anomalies'>) =>
     Math.max(...anomalies.map(({ times = 1 }) => times));
-  // The most frequent crash is part of the IDs of its consequences.
   const [crash] = crashes.toSorted((a, b) => timesOf(b) - timesOf(a));
-  const findOutageCause = () =>
-    [...found.values()].find(({ key, anomalies }) => key === LOSS || FAILED_INTEGRITY.has(anomalies[0].kind));
+  const firstOf = (broad: string) => [...found.keys()].find((key) => broadKey(key) === broad);
+  const loss = found.has(LOSS) ? LOSS : firstOf(LOSS);
+  const corruption = [...found.values()].find(({ anomalies }) =>
+    FAILED_INTEGRITY.has(anomalies[0].kind),
+  )?.key;
   return [...found.values()].map(({ isLiveness, ...symptom }) => {
     const {
       key,
@@ -97,15 +122,13 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
     if (origin) return { ...symptom, restartsAfter: origin.key };
     // Once replicas have lost data or diverged, reads, transactions, watches and integrity checks all show it.
     const showsLoss =
-      key === STALENESS ||
+      explainingKeys(key).includes(LOSS) ||
       key === ISOLATION ||
-      anomaly.kind.startsWith('watch-') ||
-      FAILED_INTEGRITY.has(anomaly.kind);
+      /^(watch-|corrupt-state$)/.test(anomaly.kind);
     // A system that has lost its data may serve nothing any more.
-    const cause =
-      anomaly.kind.startsWith('never-') || anomaly.kind === 'unresponsive' ? findOutageCause() : undefined;
-    if (cause !== undefined) return { ...symptom, follows: cause.key };
-    return showsLoss && found.has(LOSS) ? { ...symptom, follows: LOSS } : symptom;
+    const follows =
+      broadKey(key) === OUTAGE ? (loss ?? corruption ?? firstOf(OUTAGE)) : showsLoss ? loss : undefined;
+    return follows === undefined || follows === key ? symptom : { ...symptom, follows };
   });
 }
 
@@ -129,7 +152,7 @@ function modelOf(details: Verdict['details']): ConsistencyModel | undefined {
 
 /** The key of an anomaly's symptom. For a failed assertion, it lacks the text of the source line. */
 export function symptomKeyOf(anomaly: Anomaly, verdict: Verdict): string {
-  return identityOf(anomaly, verdict, () => '').key;
+  return keyOf(anomaly, verdict, () => '');
 }
 
 /** The other keys that earlier releases gave a crash. */
@@ -150,37 +173,26 @@ export function formerKeysOf({ anomalies }: Pick<Symptom, 'anomalies'>): string[
 /** Whether a symptom may have the finding ID of an anomaly of this kind. That also depends on details of both runs. */
 export function mayShareFinding(key: string, kind: string): boolean {
   if (key === ISOLATION) return kind in REFUTES;
-  return (
-    isMissingData({ key }) && (LOSS_KINDS.has(kind) || STALE_KINDS.has(kind) || kind.endsWith('-realtime'))
-  );
+  return (key === LOSS || key === STALENESS) && (LOSS_KINDS.has(kind) || isStaleKind(kind));
 }
 
-/** Whether a symptom is lost or stale data. */
-export function isMissingData({ key }: Pick<Symptom, 'key'>): boolean {
-  return key === LOSS || key === STALENESS;
+export function isStaleKind(kind: string): boolean {
+  return STALE_KINDS.has(kind) || kind.endsWith('-realtime');
 }
 
-type Identity = Pick<Symptom, 'key' | 'isSpecific'>;
-
-function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader): Identity {
+function keyOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader): string {
   const { kind, subtype, conflict, error = '', at } = anomaly;
-  if (verdict.checker === 'promises') return { key: `${INVARIANT}${kind}`, isSpecific: false };
-  if (kind === 'crashed')
-    return {
-      key: `crashed ${normalized(located(withoutData(error), at))}${placeOf(anomaly)}`,
-      isSpecific: true,
-    };
+  if (verdict.checker === 'promises') return `${INVARIANT}${kind}`;
+  if (kind === 'crashed') return `crashed ${normalized(located(withoutData(error), at))}${placeOf(anomaly)}`;
   if (kind === 'failed') {
     // Assertions often share a message, and line numbers change. The text of the failing line distinguishes them.
     const message = normalized(located(error.replace(/"[^"]*"|'[^']*'/g, '""'), at));
-    return { key: `failed ${message} ${sourceLine(at).replace(/\s+/g, '')}`, isSpecific: false };
+    return `failed ${message} ${sourceLine(at).replace(/\s+/g, '')}`;
   }
   const name = subtype === undefined ? kind : `${kind} ${subtype}`;
-  // The description identifies the bug, without the positions that follow it.
-  if (kind === 'diverged')
-    return { key: `${name} ${normalized(error.split(/[;:] /)[0]!)}`, isSpecific: true };
-  const key = familyOf(anomaly, verdict) ?? (conflict === undefined ? name : `${name} on ${conflict}`);
-  return { key, isSpecific: SPECIFIC_KINDS.test(kind) };
+  // The description identifies the disagreement, without the positions that follow it.
+  if (kind === 'diverged') return `${name} ${normalized(error.split(/[;:] /)[0]!)}`;
+  return familyOf(anomaly, verdict) ?? (conflict === undefined ? name : `${name} on ${conflict}`);
 }
 
 /**

@@ -47,13 +47,20 @@ export function traitsOf(sightings: readonly Sighting[]): Traits {
 /**
  * Returns the traits of each sighting that an entry does not cover. An entry that does not list a trait, as in a handwritten file or a
  * file of release 0.4.0, covers every test file, difference and request. In each file it covers a single frame and error: if there are several, nobody can know
- * which of them was triaged.
+ * which of them was triaged. An entry that stands for the class of a sighting covers all its anomalies and errors, except for worse
+ * isolation anomalies.
  */
 export function untriaged<Seen extends Sighting>(
-  entry: Traits & { readonly finding?: string | undefined },
+  entry: Traits & { readonly finding?: string | undefined; readonly needs?: string | undefined },
   sightings: readonly Seen[],
+  hasClassOf: (sighting: Seen) => boolean,
 ): Seen[] {
-  const isCovered = (name: Trait, value: string, { symptom, traits }: Sighting): boolean => {
+  const isCovered = (name: Trait, value: string, sighting: Seen): boolean => {
+    const { symptom, traits } = sighting;
+    if ((name === 'kinds' || name === 'errors') && hasClassOf(sighting)) {
+      if (symptom !== ISOLATION) return true;
+      if (entry.needs !== undefined && entry.kinds?.some((listed) => !isWorse(value, listed))) return true;
+    }
     const names = [value, ...((name === 'kinds' && FORMER_KINDS.get(value)) || [])];
     if (entry[name] !== undefined) return entry[name].some((listed) => names.includes(listed));
     if (name === 'differences' || name === 'requests') return true;
@@ -78,12 +85,12 @@ export function describedAnomaly(description = ''): string | undefined {
 
 function isWorseThanDescribed(kind: string, symptom: string, description: string | undefined): boolean {
   const described = describedAnomaly(description);
+  return symptom === ISOLATION && described !== undefined && isWorse(kind, described);
+}
+
+function isWorse(kind: string, other: string): boolean {
   const bySeverity: readonly string[] = ANOMALY_KINDS;
-  return (
-    symptom === ISOLATION &&
-    described !== undefined &&
-    bySeverity.indexOf(kind) < bySeverity.indexOf(described)
-  );
+  return bySeverity.indexOf(kind) < bySeverity.indexOf(other) || !bySeverity.includes(other);
 }
 
 function valuesOf(name: Trait, sightings: readonly Sighting[]): string[] {

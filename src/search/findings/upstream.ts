@@ -11,6 +11,7 @@ import { isOlder } from '../../worlds/local/npm-packages.ts';
 import { installedIn } from '../../worlds/local/programs/required.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
 import { faultsBefore } from './fault-names.ts';
+import { explainingKeys } from './symptoms.ts';
 
 /** The version of the first program that a system requires, if that program prints one. */
 export function serverVersionOf(test: ResolvedSpec): string | undefined {
@@ -57,7 +58,8 @@ export function allows(
 ): boolean {
   // A weakness that allows stale reads does not allow a stale read which shows that data is lost for good.
   const isListed =
-    anomalies.includes(key) || (anomalies.includes(anomaly.kind) && anomaly.loss === undefined);
+    [key, ...explainingKeys(key)].some((one) => anomalies.includes(one)) ||
+    (anomalies.includes(anomaly.kind) && anomaly.loss === undefined);
   return (
     isListed &&
     (after === undefined ||

@@ -148,7 +148,7 @@ test.each([
     const key = symptomKeyOf(anomaly, verdict);
     expect(key).toBe(`crashed db: ${identity}`);
     expect(anomaly.message).toBe(`n1 crashed once: db: ${title}`);
-    expect(summaryOf({ key, isSpecific: true, anomalies: [anomaly] }, anomaly).summary).toBe(`db: ${title}`);
+    expect(summaryOf({ key, anomalies: [anomaly] }, anomaly).summary).toBe(`db: ${title}`);
   },
 );
 

@@ -8,7 +8,9 @@ import type { Outcome } from '../../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { registry } from '../../../src/run/registry.ts';
 import type { RunSummary } from '../../../src/search/campaign/chunk.ts';
-import { type Cause, causesOf, findingId } from '../../../src/search/findings/causes.ts';
+import { type Cause, causesOf } from '../../../src/search/findings/causes.ts';
+import type { Reduction } from '../../../src/search/findings/finding.ts';
+import { classId, findingId } from '../../../src/search/findings/finding-id.ts';
 import { Findings } from '../../../src/search/findings/findings.ts';
 import {
   type KnownFinding,
@@ -64,9 +66,44 @@ const idOf = (...args: Parameters<typeof causes>) => causes(...args)[0]!.id;
 function findingsOf(runs: readonly (readonly Cause[])[], known?: readonly KnownFinding[]): Findings {
   const findings = new Findings(known);
   for (const [seed, causes] of runs.entries())
-    findings.add({ cell: 'c', seed, valid: false, events: 100 - seed } as RunSummary, ETCD.spec, causes);
+    findings.add(
+      { cell: 'c', seed, valid: false, events: 100 - seed } as RunSummary,
+      ETCD.spec,
+      causes,
+      true,
+    );
   return findings;
 }
+
+/** Records that a failure was reduced to the faults of `reduced`. */
+function reduceTo(
+  findings: Findings,
+  [cause]: readonly Cause[],
+  [reduced]: readonly Cause[],
+  needs: string,
+  more: Reduction = {},
+) {
+  const id = classId(
+    reduced!.subject,
+    reduced!.symptom,
+    needs,
+    more.settings?.map((one) => one.split('=')[0]!),
+  );
+  const reduction = {
+    of: findings.caseOf(cause!),
+    cause: { ...reduced!, id },
+    needs,
+    run: 'small',
+    events: 1,
+  };
+  findings.addReduction(String(findings.reductions.size), { ...reduction, ...more });
+}
+
+const entryFor = (symptom: string, needs: string, settings: string[] = []): KnownFinding => ({
+  id: classId('etcd', symptom, needs, settings),
+  needs,
+  settings,
+});
 
 const statuses = ({ all }: Findings) =>
   all.map(({ status, kinds, count }) => `${status} ${kinds[0]} ${count}`).sort();
@@ -102,7 +139,7 @@ describe('IDs', () => {
     expect(idOf([KILL, POWER_LOSS, CUT], ['lost'])).toBe(idOf([POWER_LOSS], ['lost']));
   });
 
-  test('differ by symptom, subtype, destructive fault and configuration', () => {
+  test('differ by symptom, subtype, class of faults and configuration', () => {
     const ids = [
       ...[[], [CUT], [KILL], [POWER_LOSS], [POWER_LOSS, EIO]].map((faults) => idOf(faults, ['lost'])),
       idOf([CUT], ['stale-read']),
@@ -112,12 +149,8 @@ describe('IDs', () => {
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  test('differ by the file that lost bytes, but not by its directory or number', () => {
-    const losing = (file: string) => idOf([POWER_LOSS], ['lost'], ETCD, [file]);
-    expect(losing('/a/wal/0000000000000001-00000000000000af.wal')).toBe(losing('b/7.wal'));
-    expect(
-      new Set([losing('7.wal'), losing('7.snap'), losing('db'), idOf([POWER_LOSS], ['lost'])]).size,
-    ).toBe(4);
+  test('are shared by all outages', () => {
+    expect(idOf([CUT], ['never-recovered'])).toBe(idOf([PAUSE], ['never-caught-up']));
   });
 
   test('of crashes ignore directories, addresses, times and counts', () => {
@@ -162,29 +195,32 @@ describe('crashes', () => {
     expect(findingsOf([loop]).all).toMatchObject([
       { id: first, summary: 'bad slot', count: 1, failedRestarts: ['bad config'], also: [restarts] },
     ]);
-    // A fault during a restart may hide the link in one run.
-    const unlinked = causes([], [crash('bad slot'), crash('bad config')]);
-    expect(findingsOf([loop, unlinked]).all).toMatchObject([{ id: first, summary: 'bad slot', count: 2 }]);
     expect(statuses(findingsOf([loop, causes([], [crash('bad config')])]))).toEqual([
       'new crashed 1',
-      'new crashed 2',
+      'new crashed 1',
     ]);
   });
 
   test.each<[KnownFinding[], string[]]>([
-    [[{ id: first }], ['known', 'new']],
-    [[{ id: restarts }], ['known', 'new']],
-    [
-      [{ id: first }, { id: restarts }],
-      ['known', 'known'],
-    ],
-    [[{ id: first, also: [restarts] }], ['known']],
+    [[{ id: first }], ['known']],
+    [[{ id: restarts }], ['new']],
   ])('with failed restarts and the known findings %j are %j', (known, expected) => {
     expect(
       findingsOf([loop], known)
         .all.map(({ status }) => status)
         .sort(),
     ).toEqual(expected);
+  });
+
+  test('are known under any parameters, also by an entry that names one set of them', () => {
+    const subject = 'nats (reads=confirmed)';
+    const runs = [{}, { reads: 'confirmed' }].map((one) =>
+      causes([], [crash('bad slot')], testOf('nats', one)),
+    );
+    expect(statuses(findingsOf(runs))).toEqual(['new crashed 2']);
+    expect(statuses(findingsOf(runs, [{ id: findingId(subject, 'crashed bad slot'), subject }]))).toEqual([
+      'known crashed 2',
+    ]);
   });
 
   test('give an outage the same ID, whichever of them came first', () => {
@@ -204,30 +240,71 @@ describe('crashes', () => {
 });
 
 describe('grouping', () => {
-  test('a reduction merges a cause into the finding whose faults it needs', () => {
-    const [partition, kill] = [causes([CUT], ['stale-read']), causes([CUT, KILL], ['stale-read'])];
-    const findings = findingsOf([partition, kill]);
-    expect(findings.all).toHaveLength(2);
-    findings.addReduction(kill[0]!.id, { cause: partition[0], run: 'small', events: 1 });
+  const [delayed, killed, both] = [[CUT], [KILL], [CUT, KILL]].map((faults) => causes(faults, ['lost'])) as [
+    Cause[],
+    Cause[],
+    Cause[],
+  ];
+
+  test('a reduction merges all failures that had the class of faults which it needs', () => {
+    const findings = findingsOf([delayed, both, causes([PAUSE, EIO], ['stale-read'])]);
+    expect(findings.all).toHaveLength(3);
+    reduceTo(findings, both, delayed, 'delay');
     expect(findings.all).toMatchObject([
       {
-        id: partition[0]!.id,
-        count: 2,
+        id: delayed[0]!.id,
+        count: 3,
         needs: ['partition'],
+        faultClass: 'delay',
         isReduced: true,
         smallest: 'small',
-        also: [kill[0]!.id],
       },
     ]);
   });
 
-  test('an unreduced cause joins a reduced finding that needs some of its destructive faults', () => {
-    const [narrow, wide] = [causes([POWER_LOSS], ['lost']), causes([POWER_LOSS, EIO], ['lost'])];
-    const findings = findingsOf([narrow, wide]);
-    findings.addReduction(narrow[0]!.id, { cause: narrow[0], events: 1 });
-    expect(statuses(findings)).toEqual(['new lost 2']);
-    findings.addReduction(wide[0]!.id, { cause: wide[0], events: 1 });
-    expect(statuses(findings)).toEqual(['new lost 1', 'new lost 1']);
+  test('a failure that persists without the known class leaves the other failures of its case known', () => {
+    const findings = findingsOf([both, both, both], [entryFor('lost data', 'delay')]);
+    expect(statuses(findings)).toEqual(['known lost 3']);
+    reduceTo(findings, both, killed, 'crash');
+    expect(statuses(findings)).toEqual(['known lost 2', 'new lost 1']);
+  });
+
+  test.each([
+    [true, ['known lost 2']],
+    [undefined, ['new lost 2']],
+  ] as const)(
+    'if pauses explain one failure after kills, another with isInconclusive %s gives %j',
+    (isInconclusive, expected) => {
+      const entry = entryFor('lost data', 'delay');
+      const findings = findingsOf([killed, killed], [entry]);
+      reduceTo(findings, killed, killed, 'crash', { isInconclusive });
+      expect(statuses(findings)).toEqual(['new lost 2']);
+      findings.addReduction('other', {
+        of: findings.caseOf(killed[0]!),
+        explainedBy: entry.id,
+        despite: 'crash',
+      });
+      expect(statuses(findings)).toEqual(expected);
+    },
+  );
+
+  test('a finding that needs a setting joins one that does not', () => {
+    const findings = findingsOf([killed, killed]);
+    reduceTo(findings, killed, killed, 'crash', { settings: ['sync=never'] });
+    expect(findings.all).toMatchObject([{ needs: ['kill', 'sync=never'] }]);
+    reduceTo(findings, killed, killed, 'crash');
+    expect(findings.all).toMatchObject([{ id: killed[0]!.id, needs: ['kill'], count: 2 }]);
+  });
+
+  test('the store needs only a few runs of a finding', () => {
+    const findings = new Findings([entryFor('lost data', 'delay')]);
+    const kept = [delayed, both, delayed, both, both, killed].map((run, seed) => {
+      const line = { cell: 'c', seed, valid: false, events: 1 } as RunSummary;
+      const isKept = findings.needsRun(line, ETCD.spec, run, true, false);
+      findings.add(isKept ? { ...line, run: `etcd-${seed}` } : line, ETCD.spec, run, true);
+      return isKept;
+    });
+    expect(kept).toEqual([true, true, true, false, false, true]);
   });
 
   test('consequences belong to their cause, and independent anomalies do not', () => {
@@ -239,31 +316,75 @@ describe('grouping', () => {
   });
 });
 
-describe('a known finding hides', () => {
-  const known = [{ id: idOf([KILL], ['lost']), reason: 'tracked' }];
+describe('an entry with a class', () => {
+  test.each<[string, string, string[], string, string]>([
+    ['lost data', 'delay', [PAUSE], 'lost-update', 'known'],
+    ['lost data', 'delay', [CUT, POWER_LOSS], 'lost', 'known'],
+    ['lost data', 'delay', [KILL], 'lost', 'new'],
+    ['lost data', 'delay', [CUT], 'stale-read', 'known'],
+    ['lost data', 'crash', [KILL], 'inconsistent-offsets', 'known'],
+    ['lost data', 'power loss', [KILL, CUT], 'lost', 'new'],
+    ['lost data', 'clock skew', [EIO], 'lost', 'new'],
+    ['stale data', 'delay', [CUT], 'lost', 'new'],
+    ['outage', 'crash', [KILL], 'never-caught-up', 'known'],
+  ])(
+    'for %s that needs %s, before any replay: after %j, %s is %s',
+    (symptom, needs, faults, kind, status) => {
+      expect(findingsOf([causes(faults, [kind])], [entryFor(symptom, needs)]).all).toMatchObject([
+        { status },
+      ]);
+    },
+  );
 
-  test('no other anomaly of its run, and no consequence that its entry does not list', () => {
-    const run = causes([KILL], ['lost', 'mutual-exclusion', 'watch-gap']);
-    expect(statuses(findingsOf([run], known))).toEqual([
-      'known lost 1',
-      'new mutual-exclusion 1',
-      'new watch-gap 1',
-    ]);
-    const listed = [{ ...known[0]!, also: [run[2]!.id] }];
-    expect(statuses(findingsOf([run], listed))).toEqual(['known lost 1', 'new mutual-exclusion 1']);
+  test('covers no worse fault in a run that cannot be replayed', () => {
+    const statusAfter = (faults: string[]) => {
+      const findings = new Findings([entryFor('lost data', 'crash')]);
+      findings.add({ valid: false } as RunSummary, ETCD.spec, causes(faults, ['lost']));
+      return findings.all[0]!.status;
+    };
+    expect([statusAfter([CUT, KILL]), statusAfter([POWER_LOSS])]).toEqual(['known', 'new']);
   });
 
+  test('and a setting covers no run without that setting', () => {
+    const [cause] = causes([KILL], ['lost']);
+    const runs = [
+      [{ ...cause!, settings: ['batch=1', 'sync=never'] }],
+      [{ ...cause!, settings: ['batch=1'] }],
+    ];
+    expect(statuses(findingsOf(runs, [entryFor('lost data', 'crash', ['sync'])]))).toEqual([
+      'known lost 1',
+      'new lost 1',
+    ]);
+  });
+});
+
+describe('an entry of release 0.9.0', () => {
+  const id = findingId('etcd', 'lost data', 'power loss', 'unsynced #.wal');
+  const statusOf = (entry: KnownFinding, run: Cause[]) => findingsOf([run], [entry]).all[0]!.status;
+
   test.each([
-    ['fault', causes([POWER_LOSS, EIO], ['lost'], ETCD, ['1.wal'])],
-    ['lost file', causes([POWER_LOSS], ['lost'], ETCD, ['1.wal', 'db'])],
-  ])('no run with a further %s, until a reduction shows that it is not needed', (_, wide) => {
-    const narrow = causes([POWER_LOSS], ['lost'], ETCD, ['1.wal']);
-    const other = causes([POWER_LOSS, 'clock/step'], ['lost'], ETCD, ['1.wal']);
-    const findings = findingsOf([other, wide], [{ id: narrow[0]!.id, reason: 'tracked' }]);
-    findings.addReduction(other[0]!.id, { cause: narrow[0], events: 1 });
-    expect(statuses(findings)).toEqual(['known lost 1', 'new lost 1']);
-    findings.addReduction(wide[0]!.id, { cause: narrow[0], events: 1 });
-    expect(statuses(findings)).toEqual(['known lost 2']);
+    ['lost in etcd; needs power loss, unsynced #.wal', 'known'],
+    ['lost in etcd; after power loss, unsynced #.wal (not reduced)', 'new'],
+  ])('"%s" matches its own ID, and a loss of other files is %s', (finding, status) => {
+    expect(statusOf({ id, finding }, causes([POWER_LOSS, CUT], ['lost'], ETCD, ['a/7.wal']))).toBe('known');
+    expect(statusOf({ id, finding }, causes([POWER_LOSS, EIO], ['lost'], ETCD, ['db']))).toBe(status);
+  });
+
+  test('that lists only stale reads covers no loss', () => {
+    const entry = { id: findingId('etcd', 'lost data', 'kill'), kinds: ['stale-read'] };
+    expect(['stale-read', 'lost'].map((kind) => statusOf(entry, causes([KILL], [kind])))).toEqual([
+      'known',
+      'new',
+    ]);
+  });
+});
+
+describe('a known finding hides', () => {
+  test('its consequences, but no other anomaly of its run', () => {
+    const run = causes([KILL], ['lost', 'mutual-exclusion', 'watch-gap']);
+    const known = [entryFor('lost data', 'crash')];
+    expect(statuses(findingsOf([run], known))).toEqual(['known lost 1', 'new mutual-exclusion 1']);
+    expect(statuses(findingsOf([causes([KILL], ['watch-gap'])], known))).toEqual(['new watch-gap 1']);
   });
 
   test('no other reason for an unknown verdict', () => {
@@ -273,15 +394,6 @@ describe('a known finding hides', () => {
     const findings = new Findings([{ id: run[0]!.id, reason: 'tracked' }]);
     findings.add(line, ETCD.spec, run);
     expect(statuses(findings)).toEqual([`known ${kinds[0]} 1`, `new ${kinds[1]} 1`]);
-  });
-
-  test('no run with the same anomaly that needs another fault, even if an earlier run with that fault did not', () => {
-    const run = causes([POWER_LOSS], ['lost']);
-    const findings = findingsOf([run], [{ ...known[0]!, also: [run[0]!.id] }]);
-    expect(findings.all).toMatchObject([{ status: 'new', resembles: known[0]!.id }]);
-    expect([findings.needsReduction(run[0]!), findings.unseen(new Set())]).toEqual([true, []]);
-    findings.addReduction(run[0]!.id, { cause: run[0], events: 1 });
-    expect(statuses(findings)).toEqual(['new lost 1']);
   });
 });
 
@@ -422,24 +534,16 @@ describe('the list of findings', () => {
 
   const entriesOf = (findings: Findings) => listOf(findings).match(/of 9 runs/g)!.length;
 
-  test('lists an unreduced outage under another only if it had all of its faults', () => {
-    const outages = [[POWER_LOSS], [POWER_LOSS, EIO], [CUT]].map((faults) =>
-      causes(faults, ['never-recovered']),
-    );
-    const findings = findingsOf(outages);
-    expect(entriesOf(findings)).toBe(2);
-    expect(listOf(findings).match(/the same symptom: /g)).toHaveLength(1);
-    for (const { id } of findings.all) expect(listOf(findings)).toContain(id);
-  });
-
-  test('does not list wrong data under another finding with its symptom', () => {
-    const [disk, partition] = [causes([EIO], ['lost']), causes([CUT], ['lost'])];
-    const findings = findingsOf([disk, partition]);
-    findings.addReduction(disk[0]!.id, { cause: disk[0], run: 'small', events: 1 });
-    expect(entriesOf(findings)).toBe(2);
-    const line = { cell: 'c', seed: 9, valid: false, events: 500, run: 'etcd-9' } as RunSummary;
-    findings.add(line, ETCD.spec, causes([EIO, KILL, CUT], ['lost']));
-    expect(listOf(findings)).toContain('etcd-9 is counted here, but was not reduced');
+  test('begins with wrong data, and cuts only other findings', () => {
+    const words = [...'abcdefghijklmnopqrstuvwxyz'];
+    const runs = [
+      ...words.map((word) => causes([], [{ kind: 'watch-gap', subtype: word }])),
+      ...words.map((word) => causes([], [{ kind: 'crashed', error: `assertion ${word}` }])),
+    ];
+    const findings = findingsOf(runs);
+    expect(entriesOf(findings)).toBe(26);
+    expect(listOf(findings)).toMatch(/watch-gap.*and 26 more.*52 new, 0 documented/s);
+    expect(listOf(findings)).not.toContain('assertion');
   });
 
   test.each<[string, (name: string) => Partial<Anomaly>]>([
@@ -459,7 +563,7 @@ describe('the list of findings', () => {
     const run = causes([CUT, PAUSE], ['stale-read']);
     const textWith = (reduction: object) => {
       const findings = findingsOf([run]);
-      findings.addReduction(run[0]!.id, { cause: run[0], run: 'small', events: 1, ...reduction });
+      reduceTo(findings, run, run, 'delay', reduction);
       return listOf(findings).replace(/ +/g, ' ');
     };
     expect(textWith({})).toContain('needs partition, pause');
@@ -470,11 +574,11 @@ describe('the list of findings', () => {
   test('does not claim a fault that one of the runs has lacked', () => {
     const many = causes([CUT, PAUSE, 'disk/slow'], ['stale-read']);
     const findings = findingsOf([causes([CUT], ['stale-read']), many]);
-    findings.addReduction(many[0]!.id, { cause: many[0], run: 'small', events: 1, isInconclusive: true });
+    reduceTo(findings, many, many, 'delay', { isInconclusive: true });
     expect(findings.all).toMatchObject([{ needs: ['partition'], isReduced: true }]);
   });
 
-  test('omits the faults that had no effect, although they are part of the ID', () => {
+  test('omits the faults that had no effect', () => {
     const builder = new HistoryBuilder();
     for (const [f, result] of [
       [CUT, null],
@@ -485,7 +589,7 @@ describe('the list of findings', () => {
     }
     const verdicts = [{ checker: 'any', valid: false, anomalies: [{ kind: 'lost', message: '', ops: [] }] }];
     const run = causesOf(ETCD, { spec: ETCD.spec, verdicts } as unknown as Outcome, builder.build());
-    expect(findingsOf([run]).all).toMatchObject([{ id: idOf([KILL], ['lost']), needs: ['partition'] }]);
+    expect(findingsOf([run]).all).toMatchObject([{ id: idOf([CUT], ['lost']), needs: ['partition'] }]);
   });
 });
 
@@ -494,7 +598,7 @@ test('a failed integrity check has one ID for each message, whichever faults pre
   const id = idOf([POWER_LOSS], failed('n1 has lost user1'));
   expect(idOf([EIO, KILL, POWER_LOSS], failed('n2 has lost user7'))).toBe(id);
   expect(idOf([POWER_LOSS], failed('n1 has no users'))).not.toBe(id);
-  const former = idOf([POWER_LOSS], [{ kind: 'corrupt-state', subtype: 'saved-users' }]);
+  const former = findingId('etcd', 'corrupt-state saved-users', 'power loss');
   const findings = findingsOf([causes([POWER_LOSS], failed('n1 has lost user1'))], [{ id: former }]);
   expect(findings.all).toMatchObject([{ id: former, status: 'known' }]);
 });
@@ -589,11 +693,11 @@ describe('a known-findings file', () => {
     const added = { id: '1234e567', finding: 'a: "b" # c', reason: 'new' };
     writeFileSync(
       file,
-      withKnownFindings(file, [{ id: '01234567', reason: 'new', also: ['00000001'] }, added]),
+      withKnownFindings(file, [{ id: '01234567', reason: 'new', needs: 'crash' }, added]).text,
     );
     expect(readFileSync(file, 'utf8')).toMatch(/^# ours\n[\s\S]*# old/);
     expect(readKnownFindings(file)).toEqual([
-      { id: '01234567', reason: 'see the tracker', also: ['00000001'] },
+      { id: '01234567', reason: 'see the tracker', needs: 'crash' },
       added,
     ]);
   });
@@ -619,7 +723,10 @@ describe('a known-findings file', () => {
     const file = fileWith(
       'findings:\n  - id: abcdef01\n    finding: G1c in db\n    reason: |\n      commits:\n      - deadbeef\n',
     );
-    writeFileSync(file, withKnownFindings(file, [{ id: 'abcdef01', reason: 'new', kinds: ['G2-item'] }]));
+    writeFileSync(
+      file,
+      withKnownFindings(file, [{ id: 'abcdef01', reason: 'new', kinds: ['G2-item'] }]).text,
+    );
     expect(readKnownFindings(file)).toMatchObject([
       { reason: 'commits:\n- deadbeef\n', kinds: ['G1c', 'G2-item'] },
     ]);

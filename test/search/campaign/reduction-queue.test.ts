@@ -7,7 +7,9 @@ import { registry } from '../../../src/run/registry.ts';
 import type { Chunk } from '../../../src/search/campaign/chunk.ts';
 import { localExecutor } from '../../../src/search/campaign/local-executor.ts';
 import { causesOf } from '../../../src/search/findings/causes.ts';
+import { classId } from '../../../src/search/findings/finding-id.ts';
 import { Findings } from '../../../src/search/findings/findings.ts';
+import { performReduction } from '../../../src/search/findings/perform-reduction.ts';
 import { ReductionQueue } from '../../../src/search/findings/reduction-queue.ts';
 import { historyOf } from '../../../src/search/shrink/trial-runs.ts';
 import { Store } from '../../../src/store/store.ts';
@@ -36,41 +38,47 @@ const resolved = resolveSpec(
 );
 
 /** A queue in the sixth minute of a ten-minute campaign. */
-function queueOf(findings: Findings, store?: Store, runTime = () => 5 * MINUTE) {
-  return new ReductionQueue(findings, store!, { limit: 10 * MINUTE, elapsed: () => 5 * MINUTE, runTime });
+function queueOf(findings: Findings) {
+  return new ReductionQueue(findings, {
+    limit: 10 * MINUTE,
+    elapsed: () => 5 * MINUTE,
+    runTime: () => 5 * MINUTE,
+  });
 }
 
-function offer(queue: ReductionQueue, kind: string, events = 1) {
-  const causes = [{ id: kind, subject: 'raft', symptom: kind, kind, faults: [] }];
+function offer(queue: ReductionQueue, symptom: string, kind: string, faults: string[] = [], events = 1) {
+  const causes = [{ id: `${kind} ${faults}`, subject: 'raft', symptom, kind, summary: kind, faults }];
   queue.offer({ cell: 'c', run: kind, events, causes } as never, { resolved } as never);
 }
 
-test.each([
-  [undefined, [false, false, true]],
-  [[{ id: 'abcdef01', subject: 'raft' }], [false, true, true]],
-])(
-  'with the known findings %j, a reduction waits until the runs have paid for the earlier trials',
-  (known, due) => {
-    const findings = new Findings(known);
-    findings.addReduction('earlier', { trials: 5, took: MINUTE });
-    const isDueAfter = (minutes: number, isFinal = false) => {
-      const queue = queueOf(findings, undefined, () => minutes * MINUTE);
-      offer(queue, 'lost');
-      return queue.isDue(10, isFinal);
-    };
-    expect([0.5, 5, 6].map((minutes) => isDueAfter(minutes))).toEqual(due);
-    expect(isDueAfter(0.5, true)).toBe(true);
-  },
-);
+const takeAll = (
+  queue: ReductionQueue,
+  phase: Parameters<ReductionQueue['take']>[0] = 'between runs',
+): string[] => {
+  const next = queue.take(phase, 10);
+  return next === undefined ? [] : [next.cause.id, ...takeAll(queue, phase)];
+};
 
-test('wrong data is reduced before cheaper crashes and outages', async () => {
-  const store = new Store(temporary('empty'));
-  const queue = queueOf(new Findings(), store);
-  for (const [kind, events] of Object.entries({ crashed: 1, 'never-recovered': 2, lost: 9 }))
-    offer(queue, kind, events);
-  const options = { isFinal: false, isStopped: () => false, onOtherFailure() {} };
-  const next = async () => (await queue.perform(undefined as never, options))![0];
-  expect([await next(), await next(), await next()]).toEqual(['lost', 'crashed', 'never-recovered']);
+test('failures of different symptoms are judged at once: losses first, and among them the mildest faults', () => {
+  const queue = queueOf(new Findings());
+  offer(queue, 'crashed oops', 'crashed');
+  offer(queue, 'never-recovered', 'never-recovered');
+  offer(queue, 'stale data', 'stale-read');
+  offer(queue, 'lost data', 'lost', ['kill'], 2);
+  offer(queue, 'lost data', 'lost', ['pause'], 9);
+  expect(takeAll(queue)).toEqual(['lost pause', 'never-recovered ', 'crashed ']);
+});
+
+test('a failure that may be known is judged although the share of reductions is used up, and after the time limit', () => {
+  for (const phase of ['between runs', 'overdue'] as const) {
+    const queue = queueOf(new Findings([{ id: classId('raft', 'lost data', 'delay'), needs: 'delay' }]));
+    queue.spent = 60 * MINUTE;
+    offer(queue, 'crashed oops', 'crashed');
+    offer(queue, 'lost data', 'lost', ['pause']);
+    offer(queue, 'lost data', 'lost', ['pause', 'kill']);
+    expect(queue.isUndecided).toBe(true);
+    expect(takeAll(queue, phase)).toEqual(['lost pause,kill']);
+  }
 });
 
 test('a reduction that runs out of time keeps its smallest run, and does not claim that its faults are needed', async () => {
@@ -86,23 +94,29 @@ test('a reduction that runs out of time keeps its smallest run, and does not cla
       store.prepare();
       const failing = { ...line, causes, run: store.keep(whole!.outcome, whole!.history, {}) };
       findings.add(failing, resolved.spec, causes);
-      const queue = queueOf(findings, store);
+      const queue = queueOf(findings);
       queue.offer(failing, { resolved } as never, whole);
       const perform = async (chunk: Chunk) =>
         (await executor.perform(chunk)).map((report) => ({ ...report, took }));
-      const [id, reduction] = (await queue.perform(
-        { ...executor, perform },
-        { isFinal: false, isStopped: () => false, onOtherFailure() {} },
-      ))!;
-      findings.addReduction(id, reduction);
-      return { reduction, finding: findings.of(id)! };
+      const reduction = (await performReduction(queue.take('between runs', 1)!, {
+        findings,
+        queue,
+        store,
+        executor: { ...executor, perform },
+        width: 1,
+        isFinal: false,
+        isStopped: () => false,
+        isOverdue: () => false,
+        onOtherFailure() {},
+      }))!;
+      findings.addReduction('first', reduction);
+      return { reduction, finding: findings.all[0]! };
     };
-    const [complete, short] = [await reduce(1), await reduce(10_000)];
+    const [complete, short] = [await reduce(1), await reduce(2 * MINUTE)];
     expect(complete.finding).toMatchObject({ isReduced: true, needs: ['partition'] });
-    expect(short.reduction.trials).toBeLessThan(complete.reduction.trials!);
-    expect(short.reduction.took).toBeLessThan(0.25 * 10 * MINUTE);
-    expect(short.finding).toMatchObject({ isReduced: false, needs: ['partition', 'pause'] });
-    expect(short.finding.smallest).toMatch(/-reduced$/);
+    expect(short.reduction.took).toBeLessThan(complete.reduction.trials! * 2 * MINUTE);
+    expect(short.finding).toMatchObject({ isReduced: false, reduction: 'unfinished' });
+    expect(short.finding.smallest).toBeDefined();
   } finally {
     await executor.close();
   }

@@ -1,6 +1,6 @@
 import { sanitizeName } from '../../../report/layout.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
-import type { Finding } from '../../../search/findings/findings.ts';
+import type { Finding } from '../../../search/findings/finding.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
@@ -35,6 +35,7 @@ export function listFindings(
     const report = {
       findings,
       unseen,
+      versions: record.versions,
       hasKnown: record.known !== undefined,
       runs: tally.total.runs,
       pointersOf,

@@ -2,6 +2,7 @@
 
 import { printable } from '../../../../histories/text/printable.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { wrap } from '../../../report/layout.ts';
 import type { Style } from '../../../report/style.ts';
@@ -10,13 +11,14 @@ import { titleOf } from '../../../run/trials/title.ts';
 import type { RunSummary } from '../../../search/campaign/chunk.ts';
 import { reportsOf } from '../../../search/campaign/run-report.ts';
 import { type Cause, causesOf, subjectOf, systemOf } from '../../../search/findings/causes.ts';
-import { type Finding, Findings } from '../../../search/findings/findings.ts';
+import type { Finding } from '../../../search/findings/finding.ts';
+import { Findings } from '../../../search/findings/findings.ts';
 import type { KnownFinding } from '../../../search/findings/known-findings.ts';
 import { causesFromSummary } from '../../../search/findings/summary-causes.ts';
 import { openRun } from '../../../store/recorded-run.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { isCertain, untriagedTraitsOf } from '../../reports/finding-list.ts';
+import { isCertain, untriagedTraitsOf, upstreamBugsOf } from '../../reports/finding-list.ts';
 import { worstExitCode } from '../../reports/run-results.ts';
 
 /** A test with its results. */
@@ -32,7 +34,7 @@ export class TestFindings {
   hasUndecidedTest = false;
   private readonly findings: Findings;
   private readonly subjects = new Set<string>();
-  private readonly causes = new Map<RunResult, readonly Cause[]>();
+  private readonly causes = new Map<RunResult, { spec: TestSpec; causes: readonly Cause[] }>();
   private readonly results = new Map<RunSummary, RunResult>();
   /** Whether the servers of some test never performed an operation, because they crashed while they booted. */
   private hasUnstarted = false;
@@ -67,7 +69,7 @@ export class TestFindings {
       const exact = history ? causesOf(resolved, outcome, history) : [];
       const causes = exact.length > 0 ? exact : causesFromSummary(line, resolved.spec, false);
       this.findings.add(line, resolved.spec, causes);
-      this.causes.set(result, causes);
+      this.causes.set(result, { spec: resolved.spec, causes });
       this.results.set(line, result);
     }
   }
@@ -84,8 +86,10 @@ export class TestFindings {
 
   /** Whether a run shows only accepted findings. */
   isKnown(result: RunResult): boolean {
-    const findings = this.causes.get(result)?.map(({ id }) => this.findings.of(id));
-    return findings?.every((finding) => finding !== undefined && this.isAccepted(finding)) ?? false;
+    const run = this.causes.get(result);
+    return (
+      run !== undefined && this.findings.ofRun(run.spec, run.causes).every((one) => this.isAccepted(one))
+    );
   }
 
   /** The exit code without the accepted findings. With `isUpdated`, all confirmed findings are accepted. A run without a verdict never is. */
@@ -112,15 +116,16 @@ export class TestFindings {
       const head = `  ${status.padEnd(8)}  ${id}  `;
       return head + wrap(printable(text), width, ' '.repeat(head.length)).trimStart();
     };
-    const statusOf = ({ status, resembles }: Finding) =>
-      resembles ? 'unsure' : status === 'documented' ? 'allowed' : status;
+    const statusOf = ({ status }: Finding) => (status === 'documented' ? 'allowed' : status);
     const fresh = this.all.filter((finding) => !this.isAccepted(finding)).length;
     const totals = `${counted(fresh, 'new finding')}, ${this.all.length - fresh} known`;
     return [
       fresh === 0 ? paint.green(`✓ ${totals}`) : paint.red(`✗ ${totals}`),
       ...this.all.flatMap((finding) => [
         line(statusOf(finding), finding.id, this.nameOf(finding)),
-        ...untriagedTraitsOf(finding).map((text) => line('', ' '.repeat(finding.id.length), text)),
+        ...[...untriagedTraitsOf(finding), ...upstreamBugsOf(finding)].map((text) =>
+          line('', ' '.repeat(finding.id.length), text),
+        ),
       ]),
       ...this.unseen.map(({ id, finding, reason, link }) =>
         line('not seen', id, finding ?? reason ?? link ?? ''),

@@ -8,7 +8,7 @@ import { formatRunVerdicts, pointers } from '../../../report/judged-run.ts';
 import { blindSpotFields } from '../../../report/record/judged.ts';
 import { type JudgedRun, type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
-import type { Finding } from '../../../search/findings/findings.ts';
+import type { Finding } from '../../../search/findings/finding.ts';
 import { pathFrom } from '../../../search/findings/known-findings.ts';
 import { isCertain } from '../../reports/finding-list.ts';
 import type { RunDescriptions } from '../../reports/many-runs.ts';

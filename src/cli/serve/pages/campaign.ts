@@ -7,7 +7,7 @@ import { cut, sanitizeName } from '../../../report/layout.ts';
 import { describeFaultCounts } from '../../../run/perform/fault-counts.ts';
 import type { CellCounts } from '../../../search/campaign/tally.ts';
 import type { SiteCoverage } from '../../../search/explore/site-tables.ts';
-import type { Finding } from '../../../search/findings/findings.ts';
+import type { Finding } from '../../../search/findings/finding.ts';
 import { detailLines } from '../../reports/campaign-details.ts';
 import { asExpected } from '../../reports/campaign-outcome.ts';
 import { failuresText, formatCoarseDuration, rateText } from '../../reports/campaign-progress.ts';

@@ -2,8 +2,11 @@ import type { Avoided, Guidance, RunParts } from '../../../core/spec/campaign/ca
 import { randomOf } from '../../../core/world/random.ts';
 import { type Cause, isWrongData } from '../../findings/causes.ts';
 import type { Findings } from '../../findings/findings.ts';
+import { broadKey, explainingKeys } from '../../findings/symptoms.ts';
 import type { RunSummary } from '../chunk.ts';
 import {
+  ANY_VALUE,
+  classOfIngredient,
   type IngredientType,
   ingredient,
   ingredientFor,
@@ -24,6 +27,9 @@ const MIN_KEPT = { narrow: 1 / 20, broad: 1 / 3 };
 
 /** Narrow suspects cost little to avoid, so a draw may pick this many for one failure. */
 const NARROW_PICKS = 4;
+
+/** The share of the draws that leave out what the known findings of one symptom need, so that they hide no other bug. */
+const WITHOUT_KNOWN = 1 / 4;
 
 /** The prior odds of each type of ingredient. The less a campaign loses by avoiding a type, the sooner it tries that. */
 const PRIORS: Readonly<Record<IngredientType, number>> = {
@@ -56,7 +62,7 @@ interface Nuisance {
 
 /**
  * Learns which ingredients the repeated and known crashes and outages need. They waste time, and hide the other bugs of their runs. Wrong
- * data is never avoided, because many bugs share that symptom. Single nodes and clusters are learned apart.
+ * data is avoided only once it is known, because many bugs share that symptom. Single nodes and clusters are learned apart.
  */
 export class Avoidance {
   private readonly findings: Findings;
@@ -88,7 +94,29 @@ export class Avoidance {
 
   /** Draws the ingredients that the next run should leave out. */
   draw(): Guidance['avoided'] {
-    return { single: this.drawFor(this.runs.single), cluster: this.drawFor(this.runs.cluster) };
+    const known = this.drawKnown();
+    const drawFor = (runs: readonly Run[]) => new Map([...this.drawFor(runs), ...known]);
+    return { single: drawFor(this.runs.single), cluster: drawFor(this.runs.cluster) };
+  }
+
+  /** A failure in a run without the faults of the known findings is new for certain. A replay might miss it by chance. */
+  private drawKnown(): Avoided {
+    const known = this.findings.all.filter(({ status, faultClass }) => status === 'known' && faultClass);
+    if (known.length === 0 || this.random.float() >= WITHOUT_KNOWN) return new Map();
+    const keys = explainingKeys(known[this.random.int(known.length)]!.symptom);
+    const drawn = [...new Set([...this.runs.single, ...this.runs.cluster].flatMap((run) => run.ingredients))];
+    return new Map(
+      known
+        .filter(({ symptom }) => keys.includes(broadKey(symptom)))
+        .flatMap(({ id, faultClass }) => {
+          const [setting] = this.findings.known.entry(id)!.settings ?? [];
+          const names =
+            setting === undefined
+              ? drawn.filter((name) => classOfIngredient(name) === faultClass)
+              : [ingredient('setting', `${setting}=${ANY_VALUE}`)];
+          return names.map((name) => [name, id] as const);
+        }),
+    );
   }
 
   /** Picks at most one broad suspect for each failure. If a failure needs a combination of faults, a run keeps all of them but one. */
@@ -132,9 +160,7 @@ export class Avoidance {
   /** Collects the results of reductions. `--update-known` writes those of earlier campaigns at the end of an entry's description. */
   private knowledgeOf(ids: ReadonlySet<string>): { isKnown: boolean; needed: Set<string> } {
     const findings = [...ids].flatMap((id) => this.findings.of(id) ?? []);
-    const entries = this.findings.known.filter((entry) =>
-      findings.some(({ id, resembles = id }) => resembles === entry.id),
-    );
+    const entries = findings.flatMap(({ id }) => this.findings.known.entry(id) ?? []);
     const needs = [
       ...findings.flatMap((finding) => (finding.isReduced ? finding.needs : [])),
       ...entries.flatMap(({ finding = '' }) => /; needs ([^;]+)$/.exec(finding)?.[1]?.split(', ') ?? []),

@@ -4,6 +4,7 @@ import type { FaultKind } from '../../../core/faults/fault.ts';
 import type { ResolvedNemesis, SystemTest } from '../../../core/spec/resolve.ts';
 import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
+import { classOf, DELAY, type FaultClass } from '../../findings/fault-classes.ts';
 import { faultName, operationIn } from '../../findings/fault-names.ts';
 
 /** An `option` belongs to the test, such as its number of nodes. A `setting` belongs to the server. */
@@ -92,6 +93,12 @@ export function ingredientFor(need: string): string {
   return operation === undefined
     ? ingredient(need.includes('=') ? 'setting' : 'fault', need)
     : ingredient('operation', operation);
+}
+
+/** The class of a fault or an operation. Other ingredients have none. */
+export function classOfIngredient(name: string): FaultClass | undefined {
+  if (typeOf(name) === 'operation') return DELAY;
+  return typeOf(name) === 'fault' && name !== ANY_RESTART ? classOf(name.slice('fault '.length)) : undefined;
 }
 
 /** Removes the faults and operations that are not among those that preceded a failure. */

@@ -1,53 +1,50 @@
-import { isDeepStrictEqual } from 'node:util';
 import { UPGRADES } from '../../../nemeses/maintenance-upgrades.ts';
 import { REPAIRS } from '../../core/faults/repair.ts';
 import type { NemesisSpec } from '../../core/spec/nemesis-text.ts';
 import type { Script, ScriptedFault } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { faultName, identifyingFaults, isDamage, KILL, POWER_LOSS } from '../findings/fault-names.ts';
-import type { Reducer } from './reducer.ts';
+import { CRASH, classesOf, classOf, type FaultClass, severityOf } from './fault-classes.ts';
+import { faultName, POWER_LOSS } from './fault-names.ts';
 
 /** A test whose faults are scripted. */
 export type Scripted = TestSpec & { readonly script: Script };
 
-/**
- * Removes whole kinds of faults, the destructive kinds first, and replaces others with milder kinds. `attempt` offers a candidate to
- * the reducer. `isMinor` marks a candidate that deserves fewer seeds, because it is unlikely to change the ID of a finding.
- */
-export async function minimizeFaultKinds(
-  reducer: Reducer<Scripted>,
-  attempt: (candidate: Scripted, isMinor?: boolean) => Promise<boolean>,
-): Promise<void> {
-  const faultNames = () => faultNamesIn(reducer.spec);
-  const remove = async (removedNames: readonly string[], isMinor = false) =>
-    removedNames.length > 0 && (await attempt(withoutFaults(reducer.spec, removedNames), isMinor));
+const UPGRADE: FaultClass = 'upgrade';
 
-  // A failure needs an upgrade only if neither version shows it alone. The current version matters more.
-  if (reducer.spec.upgradeFrom !== undefined) {
-    const restarting = withReplacedFaults(reducer.spec, { 'maintenance/upgrade': 'maintenance/restart' });
-    const { upgradeFrom: _, ...current } = restarting;
-    if (!(await attempt({ ...current, nemeses: current.nemeses.map(withoutUpgrades) })))
-      await attempt(restarting);
-  }
-  await remove(faultNames(), true);
-  await remove(faultNames().filter(isDamage));
-  for (const name of faultNames().filter(isDamage)) await remove([name]);
-  if (faultNames().includes(POWER_LOSS))
-    await attempt(withReplacedFaults(reducer.spec, { 'disk/lose-unsynced': 'process/kill' }));
-  if (faultNames().includes(KILL) && !faultNames().includes(POWER_LOSS))
-    await attempt(
-      withReplacedFaults(reducer.spec, {
-        'process/kill': 'process/pause',
-        'process/start': 'process/resume',
-      }),
-    );
-  for (const name of faultNames().filter((other) => !isDamage(other))) {
-    const changesId = !isDeepStrictEqual(
-      identifyingFaults(faultNames()),
-      identifyingFaults(faultNames().filter((other) => other !== name)),
-    );
-    await remove([name], !changesId);
-  }
+/** The script without a class of faults. A power loss becomes a kill and a kill becomes a pause, so that the schedule changes little. */
+export function withoutClass(spec: Scripted, faultClass: FaultClass): Scripted {
+  if (faultClass === UPGRADE) return withCurrentRelease(spec);
+  if (faultClass === POWER_LOSS) return withReplacedFaults(spec, { 'disk/lose-unsynced': 'process/kill' });
+  const milder =
+    faultClass === CRASH
+      ? withReplacedFaults(withoutClass(spec, POWER_LOSS), {
+          'process/kill': 'process/pause',
+          'process/start': 'process/resume',
+        })
+      : spec;
+  return withoutFaults(
+    milder,
+    faultNamesIn(milder).filter((name) => classOf(name) === faultClass),
+  );
+}
+
+/** The script without these classes. The worst go first, because they turn into milder faults. */
+export function withoutClasses(spec: Scripted, classes: readonly FaultClass[]): Scripted {
+  return classes.toSorted((a, b) => severityOf(b) - severityOf(a)).reduce(withoutClass, spec);
+}
+
+export function classesIn(spec: Scripted): FaultClass[] {
+  return classesOf(faultNamesIn(spec));
+}
+
+/** The script with restarts instead of upgrades, so that it stays on the previous release. */
+export function withPreviousRelease(spec: Scripted): Scripted {
+  return withReplacedFaults(spec, { 'maintenance/upgrade': 'maintenance/restart' });
+}
+
+export function withCurrentRelease(spec: Scripted): Scripted {
+  const { upgradeFrom: _, ...current } = withPreviousRelease(spec);
+  return { ...current, nemeses: current.nemeses.map(withoutUpgrades) };
 }
 
 /** The names of a script's kinds of faults, as findings list them. */

@@ -1,0 +1,21 @@
+// Users commit the IDs of findings, so nothing in this file may change its results between releases.
+
+import { createHash } from 'node:crypto';
+import { CRASH, type FaultClass, NO_FAULT } from './fault-classes.ts';
+import { KILL } from './fault-names.ts';
+
+/** Hashes the parts to eight hexadecimal digits. */
+export function findingId(...parts: readonly string[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
+}
+
+/** The ID of a symptom that needs a class of faults, and the settings with these names. */
+export function classId(
+  subject: string,
+  symptom: string,
+  faultClass: FaultClass,
+  settings: readonly string[] = [],
+): string {
+  const faults = faultClass === NO_FAULT ? [] : [faultClass === CRASH ? KILL : faultClass];
+  return findingId(subject, symptom, ...faults, ...settings.toSorted().map((name) => `setting ${name}`));
+}
