@@ -20,7 +20,7 @@ import { nightlyUnless } from '../suite/tags.ts';
 import { HANDLERS, type Handler, runStore, type Store } from './guarantees/run-store.ts';
 
 /** The script of a run without its faults, and without a fifth of its operations. */
-function thinned(history: History, spec: TestSpec): SpecInput {
+function thinned(history: History, spec: TestSpec): Pick<SpecInput, 'script'> {
   const random = randomOf(spec.seed).fork('thinning');
   const operations = scriptOf(history, spec).operations.filter(() => random.chance(0.8));
   return { script: JSON.parse(JSON.stringify({ operations, faults: [] })) };

@@ -316,10 +316,10 @@ export function rejectingVerdicts(spots: readonly BlindSpot[], strictness: Stric
       strictness.accept,
     );
   const few = spots.find(({ name }) => name === FEW_SUCCESSES);
-  const [reason, code] = few
-    ? [few.text, FEW_SUCCESSES]
-    : ['no update ever succeeded, so the reads prove nothing', NO_UPDATES];
-  return [{ checker: UPDATES, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
+  const rejection = few
+    ? { checker: 'successes', reason: few.text, code: FEW_SUCCESSES }
+    : { checker: UPDATES, reason: 'no update ever succeeded, so the reads prove nothing', code: NO_UPDATES };
+  return [{ ...rejection, valid: 'unknown', anomalies: [], counts: {}, vacuous: [] }];
 }
 
 /** Marks the blind spots that a test accepts, and adds the `rejectingVerdicts`. Unreached goals are left to `acrossRuns`. */
@@ -341,7 +341,9 @@ export function withDeferredGaps<
   Run extends { readonly valid: Validity; readonly verdicts: readonly Verdict[] },
 >(run: Run): Run {
   if (run.valid !== 'unknown') return run;
-  const verdicts = run.verdicts.filter(({ checker }) => checker !== STRICT && checker !== UPDATES);
+  const verdicts = run.verdicts.filter(
+    ({ checker, code }) => checker !== STRICT && code !== NO_UPDATES && code !== FEW_SUCCESSES,
+  );
   const strict = run.verdicts.some(({ checker }) => checker === STRICT);
   const [gaps, spots] = [gapsOf(verdicts), intolerable(runBlindSpots(verdicts), { strict })];
   const hasOnlyGaps = spots.length > 0 && spots.every(({ name }) => gaps[name] === false);
