@@ -78,13 +78,14 @@ test('blind spots', async () => {
 
 test('every kind of anomaly has an example', () => {
   const shown = new Set(CHECKED.flatMap(({ verdict }) => verdict.anomalies.map(({ kind }) => kind)));
-  // `corrupt-state` and `internal-error` are in the servers' own words. The other kinds need a whole run; see
+  // `corrupt-state`, `diverged` and `internal-error` are in the servers' own words. The other kinds need a whole run; see
   // test/run/assertions, test/search/interleave, test/worlds/traced/stuck, test/worlds/servers and test/run/final-retries.test.ts.
   expect(Object.keys(ANOMALIES).filter((kind) => !shown.has(kind))).toEqual([
     'corrupt-state',
     'disagreement',
     'decrease',
     'forbidden-line',
+    'diverged',
     'invisible-write',
     'race',
     'half-done',
