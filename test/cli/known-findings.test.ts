@@ -1,8 +1,9 @@
 // @module-tag slow
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { WatchedCampaign } from '../../src/cli/serve/watched-campaign.ts';
+import { readKnownFindings } from '../../src/search/findings/known-findings.ts';
 import { keepProjects, project } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
 import { momus } from './momus.ts';
@@ -120,23 +121,37 @@ test('mistakes are reported before any run', async () => {
   });
 });
 
-test('a known loss in one file does not hide the loss of another file', async () => {
-  const losing = (name: string) =>
-    source()
-      .replace("[...'abcdefgh']", `['${name}']`)
-      .replace('fs.fsyncSync(', "fs.writeFileSync('debug.txt', 'never read');\n    fs.fsyncSync(");
-  const directory = project({ 'store.test.mjs': losing('0017.wal') });
-  const found = await campaign(directory, '1..2', '--update-known', 'known.yaml');
-  expect(found.out).toMatch(/needs +power loss, unsynced #\.wal\n/);
-
-  writeFileSync(join(directory, 'store.test.mjs'), losing('0018.wal'));
-  expect((await campaign(directory, '3..4', '--known', 'known.yaml')).code).toBe(0);
-
-  writeFileSync(join(directory, 'store.test.mjs'), losing('index'));
-  expect(await campaign(directory, '3..4', '--known', 'known.yaml')).toMatchObject({
-    code: 1,
-    out: expect.stringMatching(/new findings\n(.*\n)+ +needs +power loss, unsynced index\n/),
+test('accept adds the findings of a stored campaign, whose store has only a few of their runs', async () => {
+  const directory = project({ 'store.test.mjs': source("always('another invariant', false);") });
+  const [known, store] = [join(directory, 'known.yaml'), join(directory, '.momus')];
+  const accept = (...args: string[]) => momus('accept', ...args, '--known', known, '--store', store);
+  expect(await accept('--reason', 'early')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('no campaign'),
   });
+  const found = await campaign(directory, '1..20');
+  expect([found.code, found.out]).toEqual([1, expect.stringContaining('findings: 2 new, 0 documented')]);
+  expect(readdirSync(join(store, 'runs')).length).toBeLessThan(15);
+
+  const [, id] = /(\w{8}) +the file survives/.exec(found.out)!;
+  expect(await accept(id!)).toMatchObject({ code: 64, err: expect.stringContaining('--reason is required') });
+  expect(await accept('0000000f', '--reason', 'x')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('0000000f'),
+  });
+  expect(await accept(id!, '--reason', 'no sync: #12')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('accepted 1 finding'),
+  });
+  const next = await campaign(directory, '21..22', '--known', 'known.yaml');
+  expect([next.code, next.out]).toEqual([1, expect.stringContaining('findings: 1 new, 1 known')]);
+
+  await accept('--reason', 'the rest');
+  expect(readKnownFindings(known)).toMatchObject([
+    { id, needs: 'power loss', reason: 'no sync: #12' },
+    { needs: 'no fault', reason: 'the rest' },
+  ]);
+  expect((await campaign(directory, '23..24', '--known', 'known.yaml')).code).toBe(0);
 });
 
 test('a known failure does not hide the same failure of a test with the same name in another directory', async () => {

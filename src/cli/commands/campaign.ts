@@ -3,6 +3,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign, Guidance } from '../../core/spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
 import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
+import { quoted } from '../../core/spec/quoted.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
 import { counted } from '../../core/text/counts.ts';
 import { parseDuration } from '../../core/world/nanos.ts';
@@ -292,6 +293,7 @@ function findingReport(
     findings: tally.findings.all,
     unseen,
     versions,
+    accept: `${terminal.momus} accept --reason TEXT${store.named === undefined ? '' : ` --store ${quoted(store.named)}`}`,
     hasKnown: knownFindings !== undefined,
     runs: tally.total.runs,
     pointersOf,

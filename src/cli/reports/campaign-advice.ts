@@ -52,7 +52,7 @@ export function verdictAndAdvice(
     const isUndecided = code === EXIT.unknown || failing.every(({ valid }) => valid === 'unknown');
     const verdict = isUndecided
       ? `${paint.yellow(`? ${counted(count, noun)} without a verdict.`)} Replay ${them} to see why.`
-      : `${paint.red.bold(`✗ ${counted(count, noun)}.`)} Replay and fix ${them}, or accept ${them}: ${momus} accept --reason TEXT`;
+      : `${paint.red.bold(`✗ ${counted(count, noun)}.`)} Replay and fix ${them}, then run the campaign again.`;
     return [
       verdict,
       ...(mayRepeat ? ['Findings without `needs` may be one bug.'] : []),

@@ -26,6 +26,8 @@ export interface FindingReport {
   readonly unseen: readonly KnownFinding[];
   /** The servers with their versions. */
   readonly versions?: readonly string[] | undefined;
+  /** The command that accepts the new findings. */
+  readonly accept?: string | undefined;
   /** Whether the campaign has a known-findings file. */
   readonly hasKnown: boolean;
   readonly runs: number;
@@ -213,8 +215,15 @@ export function findingList(report: FindingReport, style: Style): string {
   ];
   const totals = [
     `findings${versions.length > 0 ? ` in ${printable(versions.join(', '))}` : ''}: ${counts.join(', ')}`,
+    ...(report.accept && withStatus('new').some(isCertain)
+      ? [paint.dim(wrap(`To fail only on other findings: ${report.accept}`, width, '  '))]
+      : []),
     ...(known.some(({ faultClass }) => faultClass)
-      ? [paint.dim('  A known finding hides another bug with the same symptom and class of faults.')]
+      ? [
+          paint.dim(
+            wrap('A known finding hides another bug with the same symptom and class of faults.', width, '  '),
+          ),
+        ]
       : []),
   ];
   return [
