@@ -24,8 +24,11 @@ import { lostFilesBefore } from './lost-files.ts';
 import {
   broadKey,
   formerKeysOf,
+  ISOLATION,
   isSpecific,
+  isStaleKind,
   normalized,
+  STALENESS,
   type Symptom,
   summaryOf,
   symptomsOf,
@@ -156,6 +159,8 @@ function formerIdsOf(
 ): string[] {
   const { kind, formerSubtypes = [] } = anomaly;
   const keys = [symptom.key, ...formerKeysOf(symptom), ...formerSubtypes.map((one) => `${kind} ${one}`)];
+  // Earlier releases counted the anomalies of sessions as broken isolation.
+  if (symptom.key === STALENESS && !isStaleKind(kind)) keys.push(ISOLATION);
   const withFaults = keys.map((key) => formerId(subject, key, faults, files));
   if (kind === 'corrupt-state')
     return [findingId(subject, symptom.key, checkMessageOf(anomaly)), ...withFaults];

@@ -31,7 +31,7 @@ export interface ReductionContext {
 
 /**
  * Judges a failure, and reduces it if it is new. A new finding is then shrunk with what is left of the reductions' share, and stored.
- * Resolves to undefined if the campaign has stopped.
+ * Resolves to undefined if the campaign has stopped before a result.
  */
 export async function performReduction(
   { test, cause, line, whole: inMemory }: Waiting,
@@ -68,7 +68,7 @@ export async function performReduction(
   const reduced = await reduce(failing, findings.known, {
     width,
     perform: async (spec) => ((isOver ||= !isFinal && queue.isOutOfTime(cause)) ? undefined : perform(spec)),
-    isOver: () => isOver,
+    isOver: () => isOver || isStopped(),
     onOtherCauses: (run, others) => {
       const causes = others.filter((other) => !findings.hasSymptomOf(other));
       if (causes.length > 0)
@@ -78,9 +78,9 @@ export async function performReduction(
         );
     },
   });
-  // The skipped trials of an interrupted reduction look like passes.
-  if (isStopped()) return undefined;
   const { whole: _, ...result } = reduced;
+  // Skipped trials look like passes. After an interruption, the resumed campaign can do better.
+  if (isStopped() && (result.cause === undefined || !context.isOverdue())) return undefined;
   if (result.cause === undefined) return { of, ...result, took };
 
   const isOutOfTime = () => isStopped() || context.isOverdue() || (!isFinal && queue.exceeds(SHARE.usual));

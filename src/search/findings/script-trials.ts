@@ -2,6 +2,7 @@ import type { History } from '../../../histories/history.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { scriptOf } from '../../run/perform/script-of.ts';
+import { registry } from '../../run/registry.ts';
 import type { WholeRun } from '../campaign/chunk.ts';
 import { endedAt, STEADY_MARGIN, startOf } from '../shrink/less-time.ts';
 import { derivedSeeds } from '../shrink/reducer.ts';
@@ -142,6 +143,7 @@ export class ScriptTrials {
     const isOther = (other: Cause) =>
       !isConsequence(other) &&
       !explainingKeys(other.symptom).some((key) => seen.includes(key)) &&
+      (other.kind === 'crashed' || !mayInventViolations(test)) &&
       // A function test declares no fault model, so its assertions need not hold under a pause that has replaced a kill.
       (!whole.outcome.spec.written ||
         other.kind === 'crashed' ||
@@ -162,6 +164,12 @@ export class ScriptTrials {
 /** Whether the run traced programs, so that each trial takes seconds. */
 export function isSlow({ outcome: { spec, platform } }: WholeRun): boolean {
   return spec.world === 'virtual' || platform !== undefined;
+}
+
+/** A user's workload may put earlier results into its operations. In a changed script these are wrong, and a correct system gets the blame. */
+function mayInventViolations(test: ResolvedSpec): boolean {
+  if (test.kind !== 'system' || test.workload.rebinding !== undefined) return false;
+  return !Object.values(registry.workloads).includes(test.workload);
 }
 
 function asScript({ whole, cause }: Failing): Scripted {

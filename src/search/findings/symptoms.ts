@@ -125,6 +125,9 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
       explainingKeys(key).includes(LOSS) ||
       key === ISOLATION ||
       /^(watch-|corrupt-state$)/.test(anomaly.kind);
+    // Transactions that have no serial order have no order in real time either.
+    if (key === STALENESS && loss === undefined && anomaly.kind in REFUTES && found.has(ISOLATION))
+      return { ...symptom, follows: ISOLATION };
     // A system that has lost its data may serve nothing any more.
     const follows =
       broadKey(key) === OUTAGE ? (loss ?? corruption ?? firstOf(OUTAGE)) : showsLoss ? loss : undefined;
@@ -245,9 +248,12 @@ function located(text: string, at: string | undefined): string {
 }
 
 function familyOf({ kind, loss }: Anomaly, { details }: Verdict): string | undefined {
-  const isTransactional = kind in REFUTES && modelOf(details) !== undefined;
-  if (isTransactional && kind !== 'incompatible-order')
-    return kind.endsWith('-realtime') ? STALENESS : ISOLATION;
+  const model = modelOf(details);
+  if (kind in REFUTES && model !== undefined && kind !== 'incompatible-order') {
+    // The order of a session is part of the real-time order.
+    const isLate = refutedBy('G0-realtime').has(model) && !refutedBy(kind as AnomalyKind).has('serializable');
+    return isLate || kind.endsWith('-realtime') ? STALENESS : ISOLATION;
+  }
   if (loss !== undefined || LOSS_KINDS.has(kind)) return LOSS;
   return STALE_KINDS.has(kind) ? STALENESS : undefined;
 }
