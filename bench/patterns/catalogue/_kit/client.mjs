@@ -29,10 +29,11 @@ export async function send(status, line, body, headers) {
   return text && JSON.parse(text);
 }
 
-/** Starts a mock of an external service on port 80. */
+/** Starts a mock of an external service on port 80. With the status 201, every POST counts as an effect. */
 export function mock(host, handle = () => ({ ok: true })) {
   return host.run(() => void createServer((request, response) => {
     let text = '';
+    response.statusCode = request.method === 'POST' ? 201 : 200;
     request.on('data', (chunk) => (text += chunk)).on('error', () => {});
     request.on('end', async () => response.end(JSON.stringify(await handle(JSON.parse(text || '{}'), request))));
   }).listen(80));
