@@ -51,6 +51,8 @@ export interface Observation {
   readonly tables: Readonly<Record<string, TableChanges>>;
   /** The requests that other hosts have accepted since the trial began, by host. */
   readonly requests: Readonly<Record<string, readonly unknown[]>>;
+  /** The positions in `requests` of the POSTs that may only query their host. */
+  readonly queries?: Readonly<Record<string, readonly number[]>>;
   /**
    * The hosts whose requests are left out.
    * - `stored`: the host wrote to a database while it served one.

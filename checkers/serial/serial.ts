@@ -3,7 +3,7 @@ import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
 import { isRecord, isWithin } from '../comparison/differences.ts';
 import { escapeVerdict } from '../compose.ts';
-import { count } from '../history/describe.ts';
+import { count, list } from '../history/describe.ts';
 import { conflictOf } from './conflicts.ts';
 import { describeInterruption, describeOperations, describeTrial } from './describe.ts';
 import { matchOf } from './match.ts';
@@ -19,6 +19,7 @@ import {
   UNAVAILABLE_EVENT,
 } from './outcome.ts';
 import { generalPath, isFileTable, nameOf, REPEATS } from './paths.ts';
+import { queriedHosts, withoutQueries } from './queries.ts';
 import { seconds } from './report/call-text.ts';
 import { reportLines } from './report/report-lines.ts';
 import type { CallDetails, TrialReport } from './report/trial-report.ts';
@@ -58,7 +59,7 @@ export function serialVerdict(
       reason: reason ?? 'the trial did not finish, so it was not compared',
     };
   }
-  const { match, anomaly } = judgeTrial(outcome, references, acceptedPaths);
+  const { match, anomaly, doubt } = judgeTrial(outcome, references, acceptedPaths);
   const begin = lastEvent(history, TRIAL_EVENT);
   const invocations = [...history.type.keys()].filter(
     (i) => i > begin && history.type[i] === INVOKE && history.process[i] !== NEMESIS,
@@ -66,7 +67,7 @@ export function serialVerdict(
   const report = anomaly && describeTrial(outcome, references, match, callDetails);
   return escapeVerdict({
     ...verdict,
-    valid: anomaly === undefined,
+    ...(doubt === undefined ? { valid: anomaly === undefined } : { valid: 'unknown', reason: doubt }),
     anomalies: anomaly
       ? [{ ...anomaly, stack: reportLines(report!), ops: invocations.slice(0, outcome.participants.length) }]
       : [],
@@ -109,15 +110,33 @@ const NOTHING_COMPARED: Match = {
   harmless: [],
 };
 
+/** The result of comparing a trial with its serial runs. */
+export interface TrialJudgement {
+  readonly match: Match;
+  /** Undefined if a serial run explains the trial. */
+  readonly anomaly: Omit<Anomaly, 'ops'> | undefined;
+  /** Set if the anomaly is only a possible violation. It says why. */
+  readonly doubt?: string;
+}
+
 /** Compares a trial with its serial runs, and returns its violation if it has one. */
 export function judgeTrial(
   outcome: TrialOutcome,
   references: readonly Reference[],
   acceptedPaths: readonly string[],
-): { readonly match: Match; readonly anomaly: Omit<Anomaly, 'ops'> | undefined } {
+): TrialJudgement {
   if (outcome.mode === 'burst') return { match: NOTHING_COMPARED, anomaly: hangOf(outcome) };
   const match = matchOf(outcome, references, acceptedPaths);
-  return { match, anomaly: anomalyOf(outcome, match) };
+  const judgement = { match, anomaly: anomalyOf(outcome, match) };
+  const hosts = queriedHosts([outcome, ...references]);
+  if (match.mismatches.length === 0 || hosts.length === 0) return judgement;
+  const certain = matchOf(withoutQueries(outcome), references.map(withoutQueries), acceptedPaths);
+  if (certain.mismatches.length > 0) return judgement;
+  if (certain.unhandled.length > 0) return { match: certain, anomaly: anomalyOf(outcome, certain) };
+  const paths = match.mismatches.flatMap(({ differences }) => differences.map(({ path }) => path));
+  const differing = hosts.filter((host) => paths.some((path) => isWithin(path, `requests.${host}`)));
+  const doubt = `possible violation: only POST requests to ${list(differing)} differ from a serial run, and they may be queries. If they have an effect, let the mock respond with the status 201. Otherwise accept the difference`;
+  return { ...judgement, doubt };
 }
 
 /** The fewest and deepest paths under which a serial run explains the trial. Empty if no such paths were found. */

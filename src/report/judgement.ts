@@ -93,10 +93,13 @@ function headline(judged: JudgedRecord, remark: string | undefined, { paint }: S
     const hasBlindSpots = blindSpotsInRecord(judged).some((spot) => groupOf(spot) !== null);
     return `${paint.green('✓ valid')}${hasBlindSpots ? paint.yellow(', but this pass proves little') : ''}`;
   }
-  if (judged.valid === 'unknown')
-    return paint.yellow(
-      `? unknown: ${sentences(judged.reason ?? 'no violation found, but the check is incomplete')}`,
-    );
+  if (judged.valid === 'unknown') {
+    const isPossible = judged.findings.some(({ checker }) => checker === SERIAL_CHECKER);
+    const found = isPossible
+      ? `possible ${kindsOf(judged)}`
+      : 'no violation found, but the check is incomplete';
+    return paint.yellow(`? unknown: ${sentences(judged.reason ?? found)}`);
+  }
   return paint.red(`${paint.bold(`✗ ${kindsOf(judged)}`)}${remark === undefined ? '' : ` - ${remark}`}`);
 }
 

@@ -42,6 +42,8 @@ export interface Delivery {
   readonly idempotencyKey?: string | undefined;
   /** Set if it replaces these fields of a resource, so that only the last such delivery lasts. Without `fields`, it deletes the resource. */
   readonly replaces?: { readonly resource: string; readonly fields?: string } | undefined;
+  /** Whether it may only ask the host for data. This changes while the response arrives. */
+  readonly mayBeQuery?: boolean;
   /** Set if the host only passes it on to its subscribers. */
   readonly isPublished?: true | undefined;
 }

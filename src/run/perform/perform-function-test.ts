@@ -49,7 +49,7 @@ async function performWithSecrets(test: FunctionTest, listeners: FunctionTestLis
   const interleaving = { trial: inputs.trial ?? trial, survey: inputs.survey };
   const result = withInputs(await performOnce(test, listeners, interleaving), inputs, listeners.onEvent);
   const isWanted = listeners.halt === undefined;
-  if (!isWanted || serialVerdict(result.history, acceptedPaths(test.spec.accept)).valid !== false)
+  if (!isWanted || serialVerdict(result.history, acceptedPaths(test.spec.accept)).anomalies.length === 0)
     return result;
   const { calls } = lastValueOf<TrialOutcome>(result.history, OUTCOME_EVENT)!;
   const perform = interleavedRunsOf(test, listeners.signal);

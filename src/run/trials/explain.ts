@@ -1,6 +1,5 @@
 // Looks for a serial run that explains a trial, with the cheapest experiments first. A search and a replay take the same steps.
 
-import type { Anomaly } from '../../../checkers/checker.ts';
 import { generatedWordsIn } from '../../../checkers/comparison/generated-values.ts';
 import { abortedIn } from '../../../checkers/serial/aborts.ts';
 import type { Match, TrialDifference } from '../../../checkers/serial/mismatch.ts';
@@ -10,7 +9,7 @@ import {
   type Reference,
   type TrialOutcome,
 } from '../../../checkers/serial/outcome.ts';
-import { isInState, judgeTrial } from '../../../checkers/serial/serial.ts';
+import { isInState, judgeTrial, type TrialJudgement } from '../../../checkers/serial/serial.ts';
 import type { TestSurvey, Trial } from '../../core/world/interleaving.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { referenceOf, serialTrial, type TrialRun, type TrialRunner } from './trial-runner.ts';
@@ -26,13 +25,10 @@ export interface TrialInputs {
   readonly trial?: Trial | undefined;
 }
 
-export interface Explanation {
+export interface Explanation extends TrialJudgement {
   /** The trial's run, or its repetition with a longer wait. */
   readonly run: TrialRun;
   readonly references: readonly Reference[];
-  readonly match: Match;
-  /** Undefined if a serial run explains the trial. */
-  readonly anomaly: Omit<Anomaly, 'ops'> | undefined;
 }
 
 export interface ExplainOptions {

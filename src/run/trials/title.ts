@@ -13,5 +13,6 @@ export function titleOf(
   // The subtype is part of a finding's ID, and calls any two requests of one route "twice".
   const { title } = trialReportIn(verdicts) ?? {};
   const subtype = title === undefined ? first.subtype : first.subtype?.replace(/^.* twice/, () => title);
-  return `${isUnconfirmed({ verdicts }) ? 'unconfirmed ' : ''}${first.kind}: ${subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
+  const certainty = isUnconfirmed({ verdicts }) ? 'unconfirmed ' : valid === false ? '' : 'possible ';
+  return `${certainty}${first.kind}: ${subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
 }

@@ -20,6 +20,8 @@ export function symptomKeysOf(outcome: Outcome): string[] {
 
 /** Findings with the same conflicting calls are one bug, whichever operations show it. */
 export function keysOf(explanation: Explanation): string[] {
+  // A possible violation must not hide a certain violation with the same calls.
+  if (explanation.doubt !== undefined) return [explanation.doubt];
   const { kind, subtype, conflict } = explanation.anomaly!;
   const { calls } = conflictOf(explanation.run.outcome!);
   return [

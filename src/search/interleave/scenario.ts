@@ -268,7 +268,7 @@ export class ScenarioSearch {
       this.promising = new Set(this.remaining!.planned);
       turn.isClose = true;
     }
-    if (explanation.anomaly.kind !== 'race') return false;
+    if (explanation.anomaly.kind !== 'race' || explanation.doubt !== undefined) return false;
     for (const path of wrongPathsOf(explanation.match)) this.wrongPaths.add(path);
     return true;
   }

@@ -7,7 +7,10 @@ import { suggestionFor } from '../../../src/search/interleave/suggestions.ts';
 const NOW = Date.UTC(2026, 0, 5, 9);
 const SHIFT = 1_370;
 
-type State = Partial<Pick<Observation, 'reads' | 'tables' | 'requests'>> & { A?: Response; B?: Response };
+type State = Partial<Pick<Observation, 'reads' | 'tables' | 'requests' | 'queries'>> & {
+  A?: Response;
+  B?: Response;
+};
 
 /** The conditions of one run: a variant has other random numbers and sequences, and another seed has other generators too. */
 interface Conditions {
@@ -406,6 +409,19 @@ describe('bookkeeping after an interruption', () => {
     expect(kindOf(sending('/a', '/a', '/b'), [])).toBe('half-done');
     expect(kindOf(sending('/a', '/a', '/b'), repeats)).toBeUndefined();
     expect(kindOf(sending('/a', '/a'), repeats)).toBe('half-done');
+  });
+
+  test('a further query makes a violation doubtful only if nothing else differs', () => {
+    const sending = (queries: number[], ...paths: string[]) => ({
+      A: ok(),
+      requests: { tax: paths },
+      queries: { tax: queries },
+    });
+    const doubtOf = (trial: State) =>
+      judged('interruption', () => trial, { A: () => sending([0], '/quote', '/file') }).doubt;
+    expect(doubtOf(sending([0, 1], '/quote', '/quote', '/file'))).toContain('POST requests to tax');
+    expect(doubtOf(sending([0, 1], '/quote', '/quote', '/file', '/file'))).toBeUndefined();
+    expect(doubtOf({ ...sending([0, 1], '/quote', '/quote', '/file'), ...rows([{ a: 1 }]) })).toBeUndefined();
   });
 
   function verdictOf(trial: Run) {

@@ -215,6 +215,11 @@ describe('a service that keeps a counter in a file', () => {
     expect(text).toContain('requests.payments[] also has');
   });
 
+  test('a POST that may be a query gives only a possible violation', async () => {
+    const { code, text } = await interleaved('quote', 3);
+    expect([code, text]).toEqual([2, expect.stringContaining('only POST requests to payments differ')]);
+  });
+
   test('a mock in the process of the test may call back', async () => {
     const { code, text } = await interleaved('callback', 6);
     expect([code, text]).toEqual([0, expect.stringContaining('tried 1 of 2 operations')]);

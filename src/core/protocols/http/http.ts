@@ -25,11 +25,15 @@ export const HTTP: Protocol = {
   decoder: (listener) => new HttpDecoder(listener),
 };
 
-/** A request, and its status once the server has responded. That may happen before the request is complete. */
+/** A response body without data, which therefore answers no query. */
+const ACKNOWLEDGEMENT = /^\s*(\{\}|ok)?\s*$/i;
+const MAX_ACKNOWLEDGEMENT = 16;
+
+/** A request, and its response once the server has responded. That may happen before the request is complete. */
 interface Exchange {
   readonly request: HttpMessage;
   call?: Call;
-  status?: number;
+  response?: HttpMessage;
 }
 
 class HttpDecoder implements Decoder {
@@ -52,7 +56,10 @@ class HttpDecoder implements Decoder {
       { onHead, onMessage: () => this.onRequest(), onOther, hashesRest: true },
       MAX_BODY,
     );
-    this.responses = new HttpReader({ onHead: (head) => this.onResponse(head), onMessage() {}, onOther }, 0);
+    this.responses = new HttpReader(
+      { onHead: (head) => this.onResponse(head), onMessage() {}, onOther },
+      MAX_ACKNOWLEDGEMENT,
+    );
   }
 
   fromClient(bytes: Uint8Array): void {
@@ -85,13 +92,14 @@ class HttpDecoder implements Decoder {
   private onResponse(response: HttpMessage): boolean {
     const exchange = this.pending.shift();
     if (exchange === undefined) return false;
-    exchange.status = statusOf(response);
+    exchange.response = response;
     this.finish(exchange);
     return methodOf(exchange.request) !== 'HEAD';
   }
 
-  private finish({ request, call, status }: Exchange): void {
-    if (call === undefined || status === undefined) return;
+  private finish({ request, call, response }: Exchange): void {
+    if (call === undefined || response === undefined) return;
+    const status = statusOf(response);
     this.listener.onResult(call, status >= 400 ? { error: String(status) } : { text: String(status) });
     // 302 and 303 report the result of a form. The other redirects ask the client to send its request elsewhere.
     if (call.effect === 'none' || (status >= 300 && status !== 302 && status !== 303)) return;
@@ -103,6 +111,9 @@ class HttpDecoder implements Decoder {
     const isIdempotent = method === 'PUT' || method === 'DELETE';
     this.listener.onDelivery({
       content,
+      get mayBeQuery() {
+        return method === 'POST' && key === undefined && hasData(response);
+      },
       idempotencyKey: key ?? (isIdempotent ? JSON.stringify(content) : undefined),
       ...(isIdempotent &&
         key === undefined && {
@@ -110,6 +121,12 @@ class HttpDecoder implements Decoder {
         }),
     });
   }
+}
+
+/** Whether a response returns data, and does not report that something was created or accepted. */
+function hasData(response: HttpMessage): boolean {
+  const { body, size } = response;
+  return statusOf(response) === 200 && (size > body.length || !ACKNOWLEDGEMENT.test(body));
 }
 
 /** Many APIs use PUT for partial updates, which do not replace each other. */

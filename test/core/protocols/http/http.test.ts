@@ -23,6 +23,25 @@ describe('deliveries', () => {
     expect(decode(HTTP, [client(`${POST}{"n":1}`), server(status)]).deliveries).toHaveLength(count);
   });
 
+  test.each([
+    [200, '19', '', true],
+    [200, '{"ok":true}', '', true],
+    [201, '19', '', false],
+    [200, '', '', false],
+    [200, '{}', '', false],
+    [200, '19', 'idempotency-key: 1\r\n', false],
+  ])(
+    'a POST with the response %i %j and the headers %j may be a query: %s',
+    (status, body, headers, isQuery) => {
+      const response = `HTTP/1.1 ${status} X\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
+      const { deliveries } = decode(HTTP, [
+        client(`POST / HTTP/1.1\r\n${headers}\r\n`),
+        ['server', Buffer.from(response)],
+      ]);
+      expect(deliveries[0]!.mayBeQuery === true).toBe(isQuery);
+    },
+  );
+
   test('a request that is accepted early counts once it is complete', () => {
     const early: Conversation = [client(POST), server(200)];
     expect(decode(HTTP, early).deliveries).toEqual([]);

@@ -108,6 +108,14 @@ test('hashing', async ({ host }) => {
   await (await fetch('http://api/', { method: 'POST' })).text();
 });
 
+test('quote', async ({ host }) => {
+  const quote = (_, response) => response.end('19');
+  await host('payments').run(() => void createServer(quote).listen(80));
+  await host('api').start('memory.mjs', 'quote');
+  await (await fetch('http://api/', { method: 'POST' })).text();
+  await (await fetch('http://api/')).text();
+});
+
 for (const [name, handler] of [
   ['late duplicate', 'chargeWithBackoff'],
   ['callback', 'chargeOnce'],

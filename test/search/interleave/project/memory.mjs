@@ -17,6 +17,9 @@ const HANDLERS = {
   async chargeWithBackoff() {
     if (count++ === 0) await charge().catch(() => setTimeout(charge, 90_000));
   },
+  async quote() {
+    count = Number(await (await charge()).text());
+  },
   async chargeOnce() {
     await charge({ 'idempotency-key': 'order' });
   },

@@ -73,7 +73,9 @@ export class CallWatch {
         return this.databases?.beforeUse(this.logins.get(key)!, client);
       },
       onDelivery: (delivery, hasArrived) => {
-        if (isOfSystem()) this.deliveries.push({ ...delivery, from, to, client, server, hasArrived });
+        // A copy would read `mayBeQuery` before the response is complete.
+        if (isOfSystem())
+          this.deliveries.push(Object.assign(delivery, { from, to, client, server, hasArrived }));
       },
       onHiddenEffect: (effect) => this.opaque.add(`${effect} on ${to}`),
       onOpaque: (reason) =>

@@ -258,7 +258,7 @@ export class SystemObserver {
   private requestsOf({
     operations: { A, B },
     all,
-  }: TrialSetting): Pick<Observation, 'requests' | 'omitted' | 'merged'> {
+  }: TrialSetting): Pick<Observation, 'requests' | 'queries' | 'omitted' | 'merged'> {
     const { calls, hosts, called } = this;
     const isTarget = (host: string) => [A, B].some((operation) => this.targetOf(operation) === host);
     const ports = new Set(all.map(({ request }) => request?.port));
@@ -280,13 +280,17 @@ export class SystemObserver {
       return !omission;
     });
     const merged: string[] = [];
+    const queries = new Map<string, number[]>();
     const requests = [...groupBy(compared, ({ to }) => to)].map(([host, sent]) => {
       const lasting = lastingDeliveries(sent);
       if (lasting.length < sent.length) merged.push(host);
+      const positions = lasting.flatMap(({ mayBeQuery }, i) => (mayBeQuery ? [i] : []));
+      if (positions.length > 0) queries.set(host, positions);
       return [host, lasting.map(({ content }) => content)];
     });
     return {
       requests: Object.fromEntries(requests),
+      ...(queries.size > 0 && { queries: Object.fromEntries(queries) }),
       ...(omitted.size > 0 && { omitted: Object.fromEntries(omitted) }),
       ...(merged.length > 0 && { merged }),
     };
