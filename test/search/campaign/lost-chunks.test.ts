@@ -4,10 +4,12 @@ import { mkdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { registry } from '../../../src/run/registry.ts';
+import { buildId } from '../../../src/search/campaign/build.ts';
 import type { Chunk } from '../../../src/search/campaign/chunk.ts';
-import type { ChunkAnswer } from '../../../src/search/campaign/queue/messages.ts';
+import { type ChunkAnswer, readChunk } from '../../../src/search/campaign/queue/messages.ts';
 import { queueExecutor } from '../../../src/search/campaign/queue/queue-executor.ts';
 import { connectQueue, type QueueServer } from '../../../src/search/campaign/queue/redis.ts';
+import { crashLine } from '../../../src/search/campaign/run-report.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { NO_REDIS, type RedisServer, startRedis } from './redis-server.ts';
 
@@ -18,6 +20,7 @@ const chunk: Chunk = { cell: 'c0ffee', spec, seeds: [7], untilInvalid: false };
 
 /** An answer that says who gave it. */
 const answerBy = (worker: number): ChunkAnswer => ({
+  worker: String(worker),
   reports: [
     {
       line: { cell: 'c0ffee', seed: 7, valid: true, operations: worker, faults: 0, events: 0, nanos: 0 },
@@ -88,6 +91,32 @@ test.runIf(NO_REDIS === undefined)(
     await executor.close();
     await server.close();
     expect(asked).toBe(2);
+  },
+);
+
+test.runIf(NO_REDIS === undefined).for([
+  ['one worker', ['a'], true, ['worker a cannot start abd: no libfoo. The other workers take its runs']],
+  ['all workers', ['a', 'b'], 'crashed', []],
+] as const)(
+  'if the servers do not start on %s, only a worker that differs is dropped',
+  async ([, broken, valid, named]) => {
+    const server = await connectQueue(redis.url);
+    for (const id of ['a', 'b'])
+      await server.redis.set(`momus:worker:${id}`, JSON.stringify({ id, build: buildId(), threads: 1 }));
+    const reasons: string[] = [];
+    const executor = await queueExecutor(redis.url, 'nightly', (reason) => reasons.push(reason));
+    let jobs = 0;
+    await server.worker(async (job) => {
+      jobs++;
+      const worker = ['a', 'b'].find((id) => !readChunk(job).excluded!.includes(id))!;
+      const failure = { line: crashLine(chunk, 7, 'no libfoo'), took: 0, hasWhole: false };
+      return broken.some((id) => id === worker) ? { worker, reports: [failure] } : { ...answerBy(1), worker };
+    }, 1);
+    for (const _ of [1, 2]) expect(await executor.perform(chunk)).toMatchObject([{ line: { valid } }]);
+    expect({ reasons, jobs }).toEqual({ reasons: named, jobs: 3 });
+    await server.redis.del('momus:worker:a', 'momus:worker:b');
+    await executor.close();
+    await server.close();
   },
 );
 

@@ -1,14 +1,22 @@
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { NOT_STORED } from '../../../src/core/spec/secrets.ts';
 import { registry } from '../../../src/run/registry.ts';
-import type { Chunk, RunSummary } from '../../../src/search/campaign/chunk.ts';
-import { readAnswer, readChunk, readWhole, sentChunk } from '../../../src/search/campaign/queue/messages.ts';
+import type { Chunk, RunSummary, WholeRun } from '../../../src/search/campaign/chunk.ts';
+import {
+  readAnswer,
+  readChunk,
+  readWhole,
+  sentChunk,
+  sentWhole,
+} from '../../../src/search/campaign/queue/messages.ts';
 import { onlySystemsIn } from '../../../src/search/campaign/queue/own-systems.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
 const temporary = temporaryFolder();
+afterEach(() => vi.unstubAllEnvs());
 
 const kill = { at: 5, kind: 'process/kill', node: 'n1' } as const;
 const { spec } = resolveSpec({ system: 'spanner', seed: 1, script: { faults: [kill] } }, registry);
@@ -40,7 +48,10 @@ test.each([
 
 test('of an answer nothing is used but what a campaign asked for', () => {
   const report = { line: { ...line, run: '../../elsewhere' }, took: 1, hasWhole: false };
-  expect(readAnswer({ reports: [report] }, chunk)).toEqual({ reports: [{ ...report, line }] });
+  expect(readAnswer({ reports: [report], worker: 'w' }, chunk)).toEqual({
+    reports: [{ ...report, line }],
+    worker: 'w',
+  });
 });
 
 test.each([
@@ -50,7 +61,7 @@ test.each([
   ['the same run twice', { reports: [line, line].map((one) => ({ line: one, took: 1, hasWhole: false })) }],
   ['no number', { reports: [{ line: { ...line, events: '../x' }, took: 1, hasWhole: false }] }],
 ])('an answer with %s ends the campaign with a clear line', (_, answer) => {
-  expect(() => readAnswer(answer, chunk)).toThrow(
+  expect(() => readAnswer({ ...answer, worker: 'w' }, chunk)).toThrow(
     /^--queue: invalid response from a worker .*another program/,
   );
 });
@@ -64,6 +75,29 @@ test('a whole run is taken only for the test that it was asked for, since it is 
   const elsewhere = { ...whole, outcome: { ...whole.outcome, spec: { ...spec, system: '../../x' } } };
   expect(() => readWhole(elsewhere, line, chunk)).toThrow('a run of another test');
   expect(() => readWhole(undefined, line, chunk)).toThrow(/invalid response from a worker/);
+});
+
+test('messages have no secrets, and both ends restore them from their environment', () => {
+  const systemParameters = { password: 'CANARY-1' };
+  const variables = { MOMUS_SECRET_PASSWORD: NOT_STORED, API_TOKEN: 'CANARY-2' };
+  const secret: Chunk = {
+    ...chunk,
+    spec: { ...spec, systemParameters, variables },
+    native: { parameters: systemParameters, seen: [] },
+  };
+  const outcome = {
+    spec: { ...secret.spec, seed: 7 },
+    valid: false,
+    verdicts: [],
+    fingerprint: 'f',
+    counts: {},
+  };
+  const whole = { outcome, history: '' } as unknown as WholeRun;
+  const [job, result] = overTheWire([sentChunk(secret), sentWhole(whole)]);
+  expect(JSON.stringify([job, result])).not.toContain('CANARY');
+  vi.stubEnv('MOMUS_SECRET_PASSWORD', 'CANARY-1');
+  expect(readChunk(job)).toMatchObject({ spec: { systemParameters }, native: secret.native });
+  expect(readWhole(result, line, secret)).toEqual(whole);
 });
 
 test('a worker runs built-in systems, and files of its folder wherever links lead', () => {

@@ -4,22 +4,29 @@ import { newerVersionError, versionOf } from '../../../../histories/stored-versi
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { plainSpec } from '../../../core/spec/file/format.ts';
 import { specSchema } from '../../../core/spec/schema.ts';
+import { withoutSecrets, withSecretParameters } from '../../../core/spec/secret-parameters.ts';
+import { NOT_STORED } from '../../../core/spec/secrets.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
 import { MAX_BEHAVIOURS } from '../../../run/judging/behaviours.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
 
 // Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
+// Messages have placeholders instead of secrets, as stored runs do.
 
 /** A chunk as it is sent to a worker, with its spec in spec-file format. */
 export type SentChunk = Omit<ReceivedChunk, 'spec'> & { readonly spec: unknown };
 
-/** `code` is the `codeId` of the chunk's test on the campaign's machine. */
-export type ReceivedChunk = Chunk & { readonly code?: string | undefined };
+export interface ReceivedChunk extends Chunk {
+  /** The `codeOf` the chunk's test on the campaign's machine. */
+  readonly code?: string | undefined;
+  /** The IDs of the workers that must leave this chunk to others. */
+  readonly excluded?: readonly string[] | undefined;
+}
 
 /** A worker's response to a chunk. Histories are transferred separately; see `whole-runs.ts`. */
 export type ChunkAnswer =
-  | { readonly reports: readonly ReportLine[] }
+  | { readonly reports: readonly ReportLine[]; readonly worker: string }
   /** The worker rejected the chunk. The reason is shown to the campaign's user. */
   | { readonly refused: string; readonly worker: string };
 
@@ -84,6 +91,7 @@ const chunkSchema = z.object({
   maxTime: amount.optional(),
   trial: z.int().min(1).optional(),
   code: text.optional(),
+  excluded: z.array(text).readonly().optional(),
 });
 
 const lineSchema = z.object({
@@ -163,6 +171,7 @@ const answerSchema = z.union([
         }),
       )
       .min(1),
+    worker: text,
   }),
 ]);
 
@@ -189,17 +198,33 @@ const wholeSchema = z.object({
 
 /** Converts a chunk for sending. */
 export function sentChunk(chunk: ReceivedChunk): SentChunk {
-  return { ...chunk, spec: plainSpec(chunk.spec), ...versionOf('message') };
+  const { spec, ...fields } = mapParameters(chunk, withoutSecrets);
+  return { ...fields, spec: plainSpec(spec), ...versionOf('message') };
 }
 
-/** Parses a queue job as a chunk. Throws a `UsageError` if it is invalid or from a newer release. */
+/** Converts a failing run for sending. Only its spec still has secrets. */
+export function sentWhole({ outcome, ...fields }: WholeRun): WholeRun {
+  return { outcome: { ...outcome, spec: withoutSecrets(outcome.spec) }, ...fields };
+}
+
+/** Applies a function to a chunk's spec, and to the parameters of its native runs. */
+function mapParameters(chunk: ReceivedChunk, map: (spec: TestSpec) => TestSpec): ReceivedChunk {
+  const { spec, native } = chunk;
+  const parameters = native && map({ ...spec, systemParameters: native.parameters }).systemParameters;
+  return { ...chunk, spec: map(spec), ...(parameters && { native: { ...native, parameters } }) };
+}
+
+/** Parses a queue job as a chunk, with the secrets of this process's environment. Throws a `UsageError` if it is invalid or from a newer release. */
 export function readChunk(data: unknown): ReceivedChunk {
   const tooNew = newerVersionError('message', data);
   if (tooNew !== undefined) throw new UsageError(`invalid job: ${tooNew}`);
   const parsed = chunkSchema.safeParse(data);
   if (!parsed.success) throw new UsageError(`invalid job: ${firstIssue(parsed.error)}`);
   // Only the spec's shape is checked here. The thread that runs the spec resolves its names.
-  return { ...parsed.data, spec: parsed.data.spec as unknown as TestSpec };
+  return mapParameters(
+    { ...parsed.data, spec: parsed.data.spec as unknown as TestSpec },
+    withSecretParameters,
+  );
 }
 
 /** Parses a worker's response. Throws a `UsageError` if it is invalid or does not match `chunk`. */
@@ -227,7 +252,7 @@ export function readWhole(data: unknown, line: RunSummary, chunk: Chunk): WholeR
   if (!parsed.success) throw invalidResponse(firstIssue(parsed.error));
   // Use the raw data, because the schema reorders keys and stored files must be byte-identical to those of a local run.
   const { outcome, history, logs } = data as WholeRun;
-  const requestedSpec = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
+  const requestedSpec = JSON.parse(JSON.stringify({ ...withoutSecrets(chunk.spec), seed: line.seed }));
   // Ignore the fields that a run changes: it records what it found on its machine, and drops `schedule` if it traced nothing.
   const machineFields = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
   // The finding of a native run or a search has its own settings, and a run that was cut short has a lower time limit.
@@ -237,7 +262,17 @@ export function readWhole(data: unknown, line: RunSummary, chunk: Chunk): WholeR
       : [spec.system, spec.workload, spec.world, spec.systemParameters?.version];
   if (!isDeepStrictEqual(identityOf(outcome.spec ?? {}), identityOf(requestedSpec)))
     throw invalidResponse('a run of another test');
-  return { outcome, history, logs };
+  return { outcome: { ...outcome, spec: withSecretsOf(chunk.spec, outcome.spec) }, history, logs };
+}
+
+/** Gives the spec of a worker's run the secrets of the spec that was requested. */
+function withSecretsOf(requested: TestSpec, spec: TestSpec): TestSpec {
+  if (spec.variables === undefined) return spec;
+  const variables = Object.entries(spec.variables).map(([name, value]) => [
+    name,
+    value === NOT_STORED ? (requested.variables?.[name] ?? value) : value,
+  ]);
+  return withSecretParameters({ ...spec, variables: Object.fromEntries(variables) });
 }
 
 function firstIssue(error: z.ZodError): string {

@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { rethrowAssertion } from '../../../core/faults/invariant.ts';
+import { isFunctionTest } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
+import { isSimulated } from '../../../core/world/world.ts';
 import { buildId } from '../build.ts';
-import type { Chunk, Executor, RunReport } from '../chunk.ts';
+import type { Chunk, Executor, RunReport, RunSummary } from '../chunk.ts';
 import { crashLine } from '../run-report.ts';
 import { codeOf } from './code-of.ts';
 import { type ReceivedChunk, type ReportLine, readAnswer, sentChunk } from './messages.ts';
@@ -34,7 +36,7 @@ interface PendingJob {
   missing: number;
 }
 
-/** Creates an executor that sends chunks to workers through a Redis queue. `onRefusal` is called once for each worker that rejects them. */
+/** Creates an executor that sends chunks to workers through a Redis queue. `onRefusal` is called once for each worker that is dropped. */
 export async function queueExecutor(
   url: string,
   campaign: string,
@@ -56,8 +58,12 @@ class QueueExecutor implements Executor {
   private readonly waiting = new Map<string, PendingJob>();
   private readonly jobPrefix = randomUUID().slice(0, 8);
   private readonly onRefusal: (reason: string) => void;
-  /** The IDs of the workers that have rejected a chunk. */
-  private readonly dropped = new Set<string>();
+  /** The workers that have rejected a chunk or cannot start its servers, each with the reason. */
+  private readonly dropped = new Map<string, string>();
+  /** Each worker with the code and the world of the servers that it has started. Its further failed starts are results of the servers. */
+  private readonly started = new Set<string>();
+  /** The cells whose servers have started on none of several workers. */
+  private readonly unstartable = new Set<string>();
   private workers: Presence[] = [];
   private timer: NodeJS.Timeout | undefined;
   private jobCount = 0;
@@ -70,7 +76,7 @@ class QueueExecutor implements Executor {
     this.onRefusal = onRefusal;
   }
 
-  /** The workers that have this build, and have rejected no chunk. */
+  /** The workers that have this build, and have not been dropped. */
   private get usable(): Presence[] {
     return this.workers.filter(({ id, build }) => build === buildId() && !this.dropped.has(id));
   }
@@ -106,25 +112,55 @@ class QueueExecutor implements Executor {
     return Math.max(MIN_CHUNKS, threadsOf(this.usable) * CHUNKS_PER_THREAD);
   }
 
+  /** If the servers do not start on a worker, the chunk goes to the other workers. They show whether the servers or that machine are at fault. */
   async perform(chunk: Chunk): Promise<readonly RunReport[]> {
-    const end = await this.submit({ ...chunk, code: await codeOf(chunk.spec) });
-    if (end === 'stopped') return [];
-    if (end === 'lost') return this.perform(chunk);
-    if ('answer' in end) {
+    const code = await codeOf(chunk.spec);
+    const setup = `${code} ${chunk.spec.system} ${chunk.spec.world}`;
+    const failedStarts = new Map<string, readonly RunReport[]>();
+    for (;;) {
+      const isUntried = ({ id }: Presence) => !failedStarts.has(id);
+      if (failedStarts.size > 0 && !this.usable.some(isUntried)) {
+        if (failedStarts.size > 1) this.unstartable.add(chunk.cell);
+        return [...failedStarts.values()].at(-1)!;
+      }
+      const excluded = [...this.dropped.keys(), ...failedStarts.keys()];
+      const end = await this.submit({ ...chunk, code, excluded });
+      if (end === 'stopped') return [];
+      if (end === 'lost') continue;
+      if ('failed' in end) {
+        if (this.stopping) return [];
+        rethrowAssertion(end.failed);
+        if (end.failed.startsWith(REQUEUE_PREFIX)) continue;
+        return this.isolateCrash(chunk, end.failed);
+      }
       const answer = readAnswer(end.answer, chunk);
+      const { worker } = answer;
       if ('refused' in answer) {
-        await this.drop(answer.worker, answer.refused);
-        return this.perform(chunk);
+        if (!failedStarts.has(worker)) await this.drop(worker, answer.refused);
+        continue;
       }
       const reports = await this.fetch(answer.reports, chunk);
-      return reports ?? this.perform(chunk);
+      if (reports === undefined) continue;
+      if (!reports.every(({ line }) => isFailedStart(line, chunk))) {
+        this.started.add(`${worker} ${setup}`);
+        for (const [other, [report]] of failedStarts)
+          await this.drop(
+            other,
+            `worker ${other} cannot start ${chunk.spec.system}: ${report!.line.kinds?.[0]}`,
+          );
+        return reports;
+      }
+      if (this.started.has(`${worker} ${setup}`)) return reports;
+      if (this.unstartable.has(chunk.cell) && !this.dropped.has(worker)) return reports;
+      failedStarts.set(worker, reports);
+      this.workers = await liveProcesses(this.server.redis, 'worker');
     }
-    if (this.stopping) return [];
-    rethrowAssertion(end.failed);
-    if (end.failed.startsWith(REQUEUE_PREFIX)) return this.perform(chunk);
+  }
+
+  /** One of the runs crashes its worker. Retries each seed as a separate chunk to isolate it. */
+  private async isolateCrash(chunk: Chunk, error: string): Promise<readonly RunReport[]> {
     const [seed, ...others] = chunk.seeds;
-    if (others.length === 0) return [{ line: crashLine(chunk, seed!, end.failed), took: 0 }];
-    // One of the runs crashes its worker. Retry each seed as a separate chunk to isolate it.
+    if (others.length === 0) return [{ line: crashLine(chunk, seed!, error), took: 0 }];
     const retried: RunReport[] = [];
     for (const singleSeed of chunk.seeds)
       retried.push(...(await this.perform({ ...chunk, seeds: [singleSeed] })));
@@ -146,9 +182,9 @@ class QueueExecutor implements Executor {
   /** Stops counting on a worker. Throws a `UsageError` if no other worker is left. */
   private async drop(worker: string, reason: string): Promise<void> {
     const isNew = !this.dropped.has(worker);
-    this.dropped.add(worker);
+    if (isNew) this.dropped.set(worker, reason);
     this.workers = await liveProcesses(this.server.redis, 'worker');
-    if (this.usable.length === 0) throw new UsageError(reason);
+    if (this.usable.length === 0) throw new UsageError(this.dropped.get(worker)!);
     if (isNew) this.onRefusal(`${reason}. The other workers take its runs`);
   }
 
@@ -209,6 +245,13 @@ class QueueExecutor implements Executor {
     waiting.missing = exists ? 0 : waiting.missing + 1;
     if (waiting.missing >= POLLS_UNTIL_LOST) this.end(id, 'lost');
   }
+}
+
+/** Whether a run has ended without a verdict or before its first operation. A violation in real time may not recur, so it always counts. */
+function isFailedStart({ valid, operations, isHang }: RunSummary, { spec }: Chunk): boolean {
+  if (valid === 'crashed') return !isHang;
+  if (valid === true || operations > 0 || isFunctionTest(spec)) return false;
+  return valid === 'unknown' || isSimulated(spec.world);
 }
 
 function threadsOf(workers: readonly Presence[]): number {

@@ -4,6 +4,7 @@ import { versionOf } from '../../../../histories/stored-version.ts';
 import { isDiskError } from '../../../core/errors/machine-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError } from '../../../core/faults/invariant.ts';
+import { missingSecrets } from '../../../core/spec/secret-parameters.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { StoreError } from '../../../store/store-error.ts';
@@ -79,6 +80,10 @@ export async function serveQueue(
   };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
     const chunk = parseJob(job, log);
+    if (chunk.excluded?.includes(presence.id)) {
+      await sleep(REFUSAL_PAUSE);
+      return { refused: `worker ${presence.id} is excluded`, worker: presence.id };
+    }
     const giveUp = (error: unknown): never => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
       // Stop taking jobs, because the next chunk would fail too.
@@ -103,6 +108,7 @@ export async function serveQueue(
     chunks++;
     return {
       reports: reports.map(({ whole, ...report }) => ({ ...report, hasWhole: whole !== undefined })),
+      worker: presence.id,
       ...versionOf('message'),
     };
   }, pool.threads);
@@ -125,6 +131,8 @@ export async function serveQueue(
 
 /** Returns why this machine would test other code than the campaign's machine, or undefined. */
 async function whyOtherCode({ spec, code }: ReceivedChunk): Promise<string | undefined> {
+  const missing = missingSecrets(spec);
+  if (missing !== undefined) return `cannot run ${spec.system}: ${missing}`;
   try {
     if (code === (await codeOf(spec))) return undefined;
     return `has other modules, programs or variables for ${spec.system} than the campaign; install the same files on both machines`;

@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import type { Redis } from 'ioredis';
 import type { Chunk, RunSummary, WholeRun } from '../chunk.ts';
-import { readWhole } from './messages.ts';
+import { readWhole, sentWhole } from './messages.ts';
 import { PREFIX, RESULT_TTL } from './redis.ts';
 
 /** The maximum uncompressed size of a run, which must fit in a string. */
@@ -13,7 +13,7 @@ const MAX_RUN_BYTES = 2 ** 29;
 
 /** Stores a failing run in Redis, as gzipped JSON. */
 export async function storeWhole(redis: Redis, line: RunSummary, whole: WholeRun): Promise<void> {
-  await redis.set(keyOf(line), await promisify(gzip)(JSON.stringify(whole)), 'EX', RESULT_TTL);
+  await redis.set(keyOf(line), await promisify(gzip)(JSON.stringify(sentWhole(whole))), 'EX', RESULT_TTL);
 }
 
 /** Fetches a failing run of a chunk. Returns undefined if it has expired, and throws a `UsageError` if it is invalid. */
