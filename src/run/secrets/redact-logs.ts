@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeFile } from '../../core/runtime/remove.ts';
+import { isDiskError } from '../../core/errors/machine-error.ts';
+import { removeFile, removeTree } from '../../core/runtime/remove.ts';
 import { MIN_LENGTH } from '../../core/secrets/patterns.ts';
 import type { Redactor, Secrets } from '../../core/secrets/redactor.ts';
 
@@ -10,8 +11,12 @@ const PART_BYTES = 2 ** 24;
 /** Redacts the files that the servers of a finished run have written to its directory. */
 export function redactLogs(folder: string, redactor: Redactor, secrets: Secrets): void {
   const logs = join(folder, 'logs');
-  for (const entry of existsSync(logs) ? readdirSync(logs, { recursive: true, withFileTypes: true }) : [])
-    if (entry.isFile()) rewrite(join(entry.parentPath, entry.name), (text) => redactor.redact(text));
+  const entries = existsSync(logs) ? readdirSync(logs, { recursive: true, withFileTypes: true }) : [];
+  const files = entries
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name));
+  for (const file of [...files, ...[join(folder, 'messages.jsonl')].filter((journal) => existsSync(journal))])
+    rewrite(file, (text) => redactor.redact(text));
   // A capture records the length of each packet, so a secret is overwritten in place.
   const values = Object.values(secrets)
     .filter((value) => value.length >= MIN_LENGTH)
@@ -21,6 +26,25 @@ export function redactLogs(folder: string, redactor: Redactor, secrets: Secrets)
     rewrite(capture, (text) =>
       values.reduce((rest, value) => rest.replaceAll(value, '*'.repeat(value.length)), text),
     );
+}
+
+/** Moves the files of a run to another directory, which may be on another file system. A full disk loses logs, but not the verdict. */
+export function moveLogs(from: string, to: string): void {
+  try {
+    for (const name of readdirSync(from)) move(join(from, name), join(to, name));
+  } catch (error) {
+    if (!isDiskError(error)) throw error;
+  } finally {
+    removeTree(from);
+  }
+}
+
+function move(from: string, to: string): void {
+  try {
+    renameSync(from, to);
+  } catch {
+    cpSync(from, to, { recursive: true });
+  }
 }
 
 /** Removes the file if it cannot be rewritten, as on a full disk. */

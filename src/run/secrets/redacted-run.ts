@@ -1,7 +1,9 @@
 // The boundary for secrets. A test runs and is judged on its real data. Everything that passes through this module is redacted,
 // so the store, the reports and the terminal need no redaction of their own.
 
-import { dirname, isAbsolute, resolve } from 'node:path';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
@@ -17,7 +19,7 @@ import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { modulesOf } from '../user-files/user-module.ts';
-import { redactLogs } from './redact-logs.ts';
+import { moveLogs, redactLogs } from './redact-logs.ts';
 
 /** The depth to which the values of a failed assertion and the causes of an error are searched for secrets. */
 const MAX_DEPTH = 10;
@@ -55,8 +57,12 @@ export async function performRedacted<
     onEvent: onEvent && ((event) => onEvent(isNeeded ? live.redact(event) : event)),
     onHappening: trace && ((happening) => onHappening(isNeeded ? trace.redact(happening) : happening)),
   };
+  // Servers write their logs themselves. If Momus is killed before it has redacted them, they must not be in the store.
+  const mayHaveSecrets = isNeeded || modulesOf(spec).length > 0;
+  const unredacted = mayHaveSecrets && folder ? mkdtempSync(join(tmpdir(), 'momus-logs-')) : folder;
   try {
-    const result = await perform(isNeeded ? live.restore(spec) : spec, { ...listeners, ...redacting });
+    const restored = isNeeded ? live.restore(spec) : spec;
+    const result = await perform(restored, { ...listeners, ...redacting, folder: unredacted });
     const used = result.variables === undefined ? known : secretsOf(spec, result.variables);
     const redactor = new Redactor(used);
     redactor.add(reported);
@@ -65,7 +71,8 @@ export async function performRedacted<
   } catch (error) {
     throw isNeeded ? redactError(error, live) : error;
   } finally {
-    if (isNeeded && folder) redactLogs(folder, live, withSecrets(known, Object.entries(reported)));
+    if (isNeeded && unredacted) redactLogs(unredacted, live, withSecrets(known, Object.entries(reported)));
+    if (folder && unredacted && unredacted !== folder) moveLogs(unredacted, folder);
   }
 }
 

@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -8,8 +8,12 @@ import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { givenTexts, secretMarks, withoutSecrets } from '../../../src/core/spec/secret-parameters.ts';
 import { runsIn } from '../../../src/report/html/html.ts';
 import { registry } from '../../../src/run/registry.ts';
+import { performRedacted } from '../../../src/run/secrets/redacted-run.ts';
 import { inShell } from '../../cli/in-shell.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
 import { registerProject } from '../own-system/register-server.ts';
+
+const temporary = temporaryFolder();
 
 const BACKUP_URL = 's3://user:CANARY-url-1@backup.test/b';
 const PARAMETERS = [
@@ -92,6 +96,23 @@ test('a campaign reduces and reports a failure with the secret that it was given
   expect(text).toContain('password=<secret:MOMUS_SECRET_PASSWORD>');
   expect(text).not.toMatch(/CANARY|needs secrets/);
   expect(leaksIn(folder)).toEqual([file]);
+});
+
+test('the logs of servers enter the store only after they are redacted', async () => {
+  const folder = temporary('run');
+  mkdirSync(folder);
+  const { spec } = resolveSpec({ system: 'raft', seed: 1 }, registry);
+  const run = performRedacted(
+    { ...spec, variables: { API_TOKEN: 'CANARY-4' } },
+    { folder },
+    async (_, listeners) => {
+      mkdirSync(join(listeners.folder, 'logs'));
+      writeFileSync(join(listeners.folder, 'logs/n1.log'), 'token CANARY-4');
+      throw new Error(`leaks: ${leaksIn(folder).length}`);
+    },
+  );
+  await expect(run).rejects.toThrow('leaks: 0');
+  expect(readFileSync(join(folder, 'logs/n1.log'), 'utf8')).toBe('token <secret:API_TOKEN>');
 });
 
 test.each([
