@@ -1,7 +1,7 @@
 import type { BlindSpot } from '../../../checkers/checker.ts';
 import { groupOf } from '../../../checkers/glossary/blind-spots.ts';
 import { printable } from '../../core/text/in-quotes.ts';
-import { blindSpotLine, blindSpotText, remarkLines } from '../../report/blind-spots.ts';
+import { blindSpotLine, blindSpotLines, blindSpotText, remarkLines } from '../../report/blind-spots.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunSummary } from '../../search/campaign/chunk.ts';
@@ -15,7 +15,7 @@ const MAX_DESCRIBED = { general: 4, file: 20 };
 
 const GUARANTEE = 'unchecked-guarantee';
 
-/** Formats the blind spots of a campaign, first those of the whole campaign and then those of single runs. */
+/** Formats the blind spots of a campaign by group, first those of the whole campaign and then those of single runs. */
 export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): string {
   const { tally, cells } = run;
   const nameOf = ({ cell }: RunSummary) => cellName(cells.get(cell)!.resolved);
@@ -24,25 +24,22 @@ export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): s
     .map((spot) =>
       cells.size === 1 || spot.isGap ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` },
     );
-  const ofCampaign = mergedSpots(run).map((spot) => ({
-    ...spot,
-    text: printable(`! ${blindSpotText(spot)}`),
-  }));
   const isStrict = [...tally.specs.values()].some(({ strict }) => strict);
   const rejected = new Set(unverifiedIn(run).map(({ name }) => name));
-  const shown = [...uncovered, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)]
-    .filter((spot) => isStrict || groupOf(spot) !== null)
-    .sort((a, b) => Number(rejected.has(b.name)) - Number(rejected.has(a.name)));
-  const ofRuns = shown.map((spot) => ({
-    name: spot.name,
-    text: blindSpotLine(spot, (line) => `${nameOf(line)} seed ${line.seed}`),
+  const ofCampaign = mergedSpots(run).map((spot) => ({
+    ...spot,
+    line: printable(`! ${blindSpotText(spot)}`),
   }));
+  const ofRuns = [...uncovered, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)]
+    .sort((a, b) => Number(rejected.has(b.name)) - Number(rejected.has(a.name)))
+    .map((spot) => ({ ...spot, line: blindSpotLine(spot, (line) => `${nameOf(line)} seed ${line.seed}`) }));
+  const hasOwnLine = (spot: BlindSpot) => isStrict || ![null, 'incomplete-search'].includes(groupOf(spot));
   const room = run.isGeneral ? MAX_DESCRIBED.general - ofCampaign.length : MAX_DESCRIBED.file;
-  const described = ofRuns.slice(0, Math.max(1, room));
-  const rest = ofRuns.slice(described.length);
+  const rest = ofRuns.filter(hasOwnLine).slice(Math.max(1, room));
   const names = [...new Set(rest.map(({ name }) => name))].slice(0, MAX_DESCRIBED.file).join(', ');
+  const described = [...ofCampaign, ...ofRuns.filter((spot) => !rest.includes(spot))];
   const spots = [
-    ...[...ofCampaign, ...described].map(({ text }) => text),
+    ...blindSpotLines(described, ({ line }) => line, isStrict),
     ...(rest.length > 0 ? [printable(`and ${rest.length} more, which --json describes: ${names}`)] : []),
   ];
   const accepted = [...tally.cells.values()].flatMap((cell) => cell.blindSpots.accepted);
@@ -51,7 +48,7 @@ export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): s
     limits: tally.blindSpots.limits,
   });
   return [
-    ...(spots.length > 0 ? ['blind spots:', ...spots] : []).map((line) => wrap(paint.yellow(line), width)),
+    ...spots.map((line) => wrap(paint.yellow(line), width)),
     ...remarks.map((line) => wrap(paint.dim(line), width)),
   ].join('\n');
 }

@@ -163,7 +163,9 @@ test('a campaign that ends during its survey says what it has left out', async (
   expect(summary).toMatch(
     /^ +power .*\nfaults +loss .*\nvolume +1 .*\nmaster +1 .*\nfiler +[01] .*\netcd +- /,
   );
-  expect(summary).toMatch(/! not tested: .*pauses\son\s.*etcd.*the\sworkload\sregister\s\[untested\]/s);
+  expect(summary).toMatch(
+    /incomplete search: not tested: .*pauses\son\s.*etcd.*the\sworkload\sregister\s\[untested\]/s,
+  );
   expect(verdict).toMatch(/^✓ no finding, but too short: it did not test \w.* --budget \d+[mh]$/);
   expect(exitCode).toBe(0);
 });
@@ -219,7 +221,7 @@ test('after the survey, the advice depends on whether the last runs have shown a
 test('a summary with a finding ends with that verdict, and still says that it was too short', async () => {
   const result = ({ spec }: Chunk) => (spec.seed === 'failover' ? {} : { valid: false, kinds: ['lost'] });
   const { summary, verdict } = await campaignOn(fileStore().system, { runs: 1, result });
-  expect(summary).toMatch(/runs per workload: set 1.*blind spots:.*findings.*1 run: ✗ 1 invalid/s);
+  expect(summary).toMatch(/runs per workload: set 1.*incomplete search:.*findings.*1 run: ✗ 1 invalid/s);
   expect(verdict).toMatch(/^✗ 1 finding\. Replay and fix it, .* also too short/);
 });
 
