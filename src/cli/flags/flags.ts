@@ -166,7 +166,7 @@ export const MAELSTROM = {
   '--log-net-send': 'record all messages in messages.jsonl',
   '--log-net-recv': 'same as --log-net-send',
   '--world <world>':
-    'auto or stdio: in real time; virtual: in virtual time, so that a seed gives the same run',
+    'virtual: in virtual time, so that a seed gives the same run; stdio: in real time; auto: virtual, if this machine supports it',
   '--seed <seed>': 'a number or a string (default: a random seed, which is printed)',
   '--runs <n>': 'number of runs, with consecutive seeds (default: 1)',
   ...STORE,

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { chosenWorld } from '../../core/spec/auto-world.ts';
 import { requirementsOf } from '../../core/spec/requirements.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { type System, worldsOf } from '../../core/world/system.ts';
@@ -64,7 +65,10 @@ export async function needsOf(command: Command, platform: NodeJS.Platform): Prom
 function commandNeeds(command: Command): Partial<Needs> {
   if (command.parent?.name() === 'maelstrom') {
     const { world, bin } = command.opts<MaelstromFlags>();
-    return { ...worldNeeds(world), packages: packagesOf([realProgram(bin, '.', knownPrograms())]) };
+    return {
+      ...worldNeeds(chosenWorld(world) ?? 'stdio'),
+      packages: packagesOf([realProgram(bin, '.', knownPrograms())]),
+    };
   }
   if (command.name() === 'confirm' && command.opts<ConfirmFlags>().script === undefined)
     return worldNeeds('linux');
@@ -133,6 +137,8 @@ function functionTestNeeds(file: string, world: string, traced: NamedTest['trace
 }
 
 function worldNeeds(world: string | undefined): Partial<Needs> {
+  // In a container, the default world of these nodes is virtual.
+  if (world === 'stdio') return { traces: true };
   if (world !== 'virtual' && world !== 'linux') return { usesHosts: world === 'running' };
   return {
     traces: world === 'virtual',

@@ -3,6 +3,7 @@ import type { Client } from './client.ts';
 import type { Nanos } from './nanos.ts';
 import type { NodeLocation, ProcessDeployment } from './process-deployment.ts';
 import type { RandomStream } from './random.ts';
+import type { WorldKind } from './world.ts';
 
 /** Content of a message: its type, and the fields of that type. */
 export interface MessageBody {
@@ -51,3 +52,7 @@ export interface MessageClientContext {
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 }
+
+/** The worlds of a `MessageDeployment`, with the default first. A container cannot run a program that was built for another platform. */
+export const MESSAGE_WORLDS: readonly [WorldKind, WorldKind] =
+  process.platform === 'linux' ? ['virtual', 'stdio'] : ['stdio', 'virtual'];

@@ -4,7 +4,7 @@ import { placementOf } from './topology.ts';
 
 /** The processes that `node` would run in a cluster of `nodes`, at made-up locations. Empty if they are not known before a run. */
 export function sampleProcesses(
-  deployment: ProcessDeployment,
+  deployment: Pick<ProcessDeployment, 'processes' | 'roles'>,
   node: NodeId,
   nodes: readonly NodeId[],
 ): ServerProcess[] {

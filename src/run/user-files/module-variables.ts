@@ -1,10 +1,12 @@
 // The environment variables of a user's modules. Momus loads a module in several threads and processes, which must all see the values
 // in the spec. The variables are therefore found in the source, before a run.
 
+import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isSecret, NOT_STORED } from '../../core/spec/secrets.ts';
 import type { UsedVariables } from '../../core/spec/test-spec.ts';
 import type { Deployed } from '../../core/world/deploy.ts';
+import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { sampleProcesses } from '../../core/world/sample-processes.ts';
 import { Mentions } from '../../worlds/hosts/shell/mentions.ts';
@@ -17,6 +19,10 @@ import { type ModulePaths, modulesOf } from './user-module.ts';
 const READ = /\benv(?:\??\.|\[['"`])([A-Z]\w*)|\bprocess\.env\??\.([a-z_]\w*)\b(?!\()/g;
 const DESTRUCTURING = /\{([^{}]{1,999})\} ?= ?(?:process\.)?env\b/g;
 const PASSES_ALL = /(?:\.\.\.|env: ?|assign\([^()]{0,99})(?:process\.)?env\b(?![.[?])/;
+
+/** The variables that configure the runtime of a language. */
+const RUNTIME_VARIABLES =
+  /^((PYTHON|RUBY|PERL5|JAVA_|JDK_|GEM_|BUNDLE_|DOTNET_|ERL_)\w+|CLASSPATH|NODE_PATH|VIRTUAL_ENV|LD_LIBRARY_PATH)$/;
 
 /** The reads of variables in the source of some modules. */
 interface Reads {
@@ -31,6 +37,7 @@ interface Reads {
 type Modules = ModulePaths & { readonly variables?: UsedVariables | undefined };
 
 const cache = new Map<string, Reads>();
+const mentionedIn = new Map<string, readonly string[]>();
 
 /** The shell's values of the variables that `applyVariables` has replaced in this thread. */
 const replaced = new Map<string, string | undefined>();
@@ -47,7 +54,8 @@ export function variablesOf(
       ? mentionsOfPrograms(deployed.deployment as ProcessDeployment, nodes)
       : () => false;
   const shellNames = mentions === NEVER ? [] : Object.keys(process.env);
-  const read = [...names, ...shellNames.filter((name) => mentions(name) || isForPrograms(name))];
+  const ofNodes = deployed?.kind === 'messages' ? readByNodes(deployed.deployment, nodes) : [];
+  const read = [...names, ...ofNodes, ...shellNames.filter((name) => mentions(name) || isForPrograms(name))];
   const current = read
     .filter((name) => !MACHINE_VARIABLES.test(name))
     .sort()
@@ -101,6 +109,30 @@ function readsOf(spec: ModulePaths): Reads {
   };
   cache.set(key, reads);
   return reads;
+}
+
+/** The variables of the shell that the programs of a `MessageDeployment` or their runtimes may read. */
+function readByNodes(deployment: MessageDeployment, nodes: readonly string[]): string[] {
+  const named = nodes.flatMap((node) => sampleProcesses(deployment, node, nodes)).flatMap(filesNamedBy);
+  const names = Object.keys(process.env).filter((name) => /^[A-Za-z]\w/.test(name));
+  const mentioned = withNamedFiles(named).flatMap((file) => {
+    const key = JSON.stringify([file, stampOf(file), names]);
+    if (!mentionedIn.has(key)) mentionedIn.set(key, namesIn(file, names));
+    return mentionedIn.get(key)!;
+  });
+  return [...mentioned, ...names.filter((name) => RUNTIME_VARIABLES.test(name))];
+}
+
+/** A compiled program may store its strings without separators, so a part of a word counts there. */
+function namesIn(file: string, names: readonly string[]): string[] {
+  const mentions = new Mentions();
+  if (scriptIn(file) !== '') return names.filter((name) => mentions.has(file, name));
+  try {
+    const bytes = readFileSync(file);
+    return names.filter((name) => bytes.includes(name));
+  } catch {
+    return [];
+  }
 }
 
 /** Tests whether the nodes' scripts mention a variable, or whether it begins with a program's name, as `ETCD_LOG_LEVEL` does. */

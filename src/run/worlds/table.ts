@@ -1,5 +1,6 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Deployed, DeploymentKind } from '../../core/world/deploy.ts';
+import { MESSAGE_WORLDS } from '../../core/world/message-deployment.ts';
 import { runsOnNode } from '../../core/world/node-script.ts';
 import type { World, WorldKind } from '../../core/world/world.ts';
 import type { WorldFactory, WorldMaker, WorldSetting } from './world-factory.ts';
@@ -28,7 +29,7 @@ export const WORLDS: Readonly<Record<WorldKind, WorldFactory>> = {
 const DEFAULT_WORLDS: Readonly<Record<DeploymentKind, WorldKind>> = {
   programs: 'sim',
   servers: 'virtual',
-  messages: 'stdio',
+  messages: MESSAGE_WORLDS[0],
 };
 
 /** The worlds that can run a deployment, with the default first. */

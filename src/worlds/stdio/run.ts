@@ -1,4 +1,4 @@
-import { createWriteStream, mkdtempSync, type WriteStream } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { StartError } from '../../core/errors/start-error.ts';
@@ -9,6 +9,7 @@ import type { NodeLocation } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { Artifacts } from '../../core/world/world.ts';
 import { ClusterRun } from '../servers/cluster-run.ts';
+import { Journal } from './journal.ts';
 import { MessageNetwork } from './message-network.ts';
 import { MessageRouter } from './message-router.ts';
 import { NodeInitializer } from './node-initializer.ts';
@@ -35,7 +36,7 @@ export class StdioRun extends ClusterRun<NodeProcess> {
   private readonly greeter: NodeInitializer;
   /** The directory of the logs. It is temporary unless the options specify one. */
   private readonly folder: string;
-  private journal: WriteStream | null = null;
+  private readonly journal: Journal | undefined;
 
   constructor(options: StdioOptions) {
     const { nodes, deployment, random } = options;
@@ -71,6 +72,7 @@ export class StdioRun extends ClusterRun<NodeProcess> {
       now: () => this.now(),
       after: (delay, wake) => this.timers.after(delay, wake),
     });
+    if (options.folder !== null && deployment.journal) this.journal = new Journal(folder, () => this.now());
     this.post = new MessageRouter({
       nodes,
       services: deployment.services,
@@ -83,7 +85,7 @@ export class StdioRun extends ClusterRun<NodeProcess> {
         lastLines: (node) => this.cluster.node(node).processes.lastLines(),
       },
       now: () => this.now(),
-      journal: this.openJournal(),
+      journal: this.journal?.add,
       fail: (error) => this.fail(error),
     });
     this.greeter = new NodeInitializer(this.post.client(), deployment, this.cluster.nodes);
@@ -97,20 +99,9 @@ export class StdioRun extends ClusterRun<NodeProcess> {
   protected async tearDown(): Promise<Artifacts> {
     await Promise.all(this.cluster.all().map(({ processes }) => processes.kill()));
     await this.watchdog.close();
-    await new Promise((resolve) => (this.journal === null ? resolve(null) : this.journal.end(resolve)));
+    this.journal?.flush();
     if (this.options.folder === null) removeTree(this.folder);
     return { counts: { messages: this.network.sent, lost: this.network.lost } };
-  }
-
-  /** Opens `messages.jsonl`, which has one line per message with its send time in ns. */
-  private openJournal(): ((line: string) => void) | undefined {
-    const { folder, deployment } = this.options;
-    if (folder === null || !deployment.journal) return undefined;
-    const file = createWriteStream(join(folder, 'messages.jsonl'));
-    // A full disk must not fail the run, so errors only truncate the journal.
-    file.on('error', () => {});
-    this.journal = file;
-    return (line) => file.write(`{"time":${this.now()},"message":${line}}\n`);
   }
 
   private async isReady({ id }: NodeLocation): Promise<boolean> {

@@ -26,6 +26,7 @@ export interface MessageNodeOptions {
   readonly location: NodeLocation;
   readonly locations: readonly NodeLocation[];
   readonly deployment: MessageDeployment;
+  readonly variables: Readonly<Record<string, string>>;
   readonly network: NetworkStack;
   /** The date at the start of the run, in ms since 1970. */
   readonly date: number;
@@ -126,7 +127,7 @@ export class MessageNode {
     const { HOME = '/' } = process.env;
     const { host } = this.machine.files;
     const PATH = outside(() => portablePath(searchPath(), host.view));
-    const environment = { ...NODE_ENVIRONMENT, PATH, HOME, ...env };
+    const environment = { ...NODE_ENVIRONMENT, ...this.options.variables, PATH, HOME, ...env };
     this.machine.run({ path, args: command, env: environment, folder: process.cwd() }, job);
     onStart();
   }

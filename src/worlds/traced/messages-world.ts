@@ -18,6 +18,7 @@ import { createLan } from '../node/machine/lan-in.ts';
 import { scheduleHalt } from '../sim/moments/halt.ts';
 import { Simulation } from '../sim/simulation.ts';
 import { worldOf } from '../sim/world.ts';
+import { Journal } from '../stdio/journal.ts';
 import { MessageNetwork } from '../stdio/message-network.ts';
 import { MessageRouter } from '../stdio/message-router.ts';
 import { NodeInitializer } from '../stdio/node-initializer.ts';
@@ -29,6 +30,8 @@ import { pinToCore } from './trace/core.ts';
 
 export interface MessagesOptions {
   readonly deployment: MessageDeployment;
+  /** The variables of the shell that the nodes see. */
+  readonly variables: Readonly<Record<string, string>>;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   readonly fileSystem?: FileSystemKind | undefined;
@@ -67,6 +70,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
         location,
         locations,
         deployment,
+        variables: options.variables,
         date: DEFAULT_START_DATE,
         folder: join(folder, location.id),
         scheduling: options.scheduling ?? {},
@@ -99,6 +103,8 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       };
     },
   });
+  const journal =
+    options.folder !== null && deployment.journal ? new Journal(options.folder, () => sim.now) : undefined;
   const post: MessageRouter = new MessageRouter({
     nodes: options.nodes,
     services: deployment.services,
@@ -112,6 +118,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     },
     now: () => sim.now,
     deliver: (action) => void sim.wakeAt(sim.now, action),
+    journal: journal?.add,
     fail: (error) => fail(error),
   });
   const greeter: NodeInitializer = new NodeInitializer(post.client(), deployment, locations);
@@ -176,6 +183,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
         };
       } finally {
         for (const node of nodes.values()) node.close();
+        journal?.flush();
         unpinCpu();
         removeRunFolder(folder);
       }

@@ -28,6 +28,7 @@ export async function runNodes(
       latencyDist: 'constant',
     },
     ...{ topology: 'grid', consistencyModels: 'strict-serializable', seed: '1', store: '' },
+    world: 'stdio',
     ...given,
     ...(given.nemesis === undefined ? {} : { nemesis: [given.nemesis] }),
     bin: resolve(ROOT, 'test/worlds/stdio/nodes', program),

@@ -1,7 +1,11 @@
 // @module-tag slow
 // @module-tag serial
+import { chmodSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { inShell } from '../../cli/in-shell.ts';
+import { projectWith } from '../hosts/project-with.ts';
 import { hasPython } from './has-python.ts';
 import { runNodes } from './run-nodes.ts';
 
@@ -16,6 +20,22 @@ test.runIf(can)('nodes of a shell and of Node give the same run from a seed in v
   expect(await runNodes('broadcast.mjs', line)).toEqual(first);
   const echo = `-w echo --node-count 1 --rate 5 --world virtual`;
   expect((await runNodes('echo.sh', echo)).found).toEqual([]);
+});
+
+test.runIf(can)('nodes run in virtual time by default, with their variables and a journal', async () => {
+  const echo = readFileSync(join(import.meta.dirname, 'nodes/echo.sh'), 'utf8');
+  const folder = projectWith([], {
+    'echo.sh': echo.replace('    echo)', '    echo) echo "$NOISE" ;;\n    other)'),
+  });
+  chmodSync(join(folder, 'echo.sh'), 0o755);
+  const flags = '-w echo --bin ./echo.sh --node-count 1 --time-limit 1 --log-net-send'.split(' ');
+  const { text } = await inShell(folder, { NOISE: 'hiss' }, 'maelstrom', 'test', ...flags);
+  expect(text).toContain('invalid JSON; write log output to stderr hiss');
+  expect(text).not.toContain('please report');
+  const id = readdirSync(join(folder, '.momus/runs'))[0]!;
+  const textOf = (file: string) => readFileSync(join(folder, '.momus/runs', id, file), 'utf8');
+  expect(textOf('spec.yaml')).toMatch(/world: virtual.*NOISE: hiss/s);
+  expect(textOf('messages.jsonl')).toContain('init_ok');
 });
 
 test.runIf(can && hasPython)('so do those of Python, killed and paused', async () => {

@@ -7,7 +7,9 @@ import { supplySecrets } from '../../../core/spec/secret-parameters.ts';
 import type { Setting } from '../../../core/spec/settings/setting.ts';
 import { ALL_SETTINGS, flagName, SETTINGS } from '../../../core/spec/settings/settings.ts';
 import { own } from '../../../core/world/own.ts';
+import { worldsOf } from '../../../core/world/system.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
+import { whyNoVirtualTime } from '../../../worlds/traced/support.ts';
 import { flagValue, type TestFlags } from '../../flags/test-flags.ts';
 import { freshSeed } from './seeds.ts';
 
@@ -45,9 +47,12 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
   const namedSystem = own(registry.systems, input.system);
   const needsVirtualTime = flags.explore || flags.mutate || flags.verifyDeterminism || hasCrashPoints;
   const isWorldOpen = namedSystem !== undefined && chosenWorld(input.world) === undefined;
+  const needsRealTime =
+    isWorldOpen && worldsOf(namedSystem).includes('stdio') && (await whyNoVirtualTime()) !== undefined;
   const resolved = resolveSpec(
     {
       ...input,
+      ...(needsRealTime && { world: 'stdio' }),
       ...(isWorldOpen && needsVirtualTime && { world: autoWorld(namedSystem, input, true) }),
       ...(hasCrashPoints && namedSystem !== undefined && { nemeses: POWER_LOSS }),
       ...(Object.keys(linux).length === 0 ? {} : { linux }),

@@ -20,6 +20,7 @@ import type { CrashReport } from '../../../core/world/crash-points.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import type { Halt } from '../../../core/world/halt.ts';
 import type { Happening } from '../../../core/world/happening.ts';
+import { ProtocolError } from '../../../core/world/message-deployment.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { SiteVisits } from '../../../core/world/sites.ts';
 import type { FileHashes } from '../../../core/world/used-program.ts';
@@ -173,7 +174,8 @@ export function errorResponse(error: unknown, details?: string): ErrorResponse {
     return { type: 'error', message, blame: 'disk' };
   }
   if (error instanceof UsageError) return { type: 'error', message: error.message, blame: 'user' };
-  if (error instanceof StartError) return { type: 'error', message: error.message, blame: 'servers' };
+  if (error instanceof StartError || error instanceof ProtocolError)
+    return { type: 'error', message: error.message, blame: 'servers' };
   return {
     type: 'error',
     message: details ?? String((error as Error | undefined)?.stack ?? error),

@@ -1,5 +1,9 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import type { MessageBody, MessageDeployment } from '../../../core/world/message-deployment.ts';
+import {
+  MESSAGE_WORLDS,
+  type MessageBody,
+  type MessageDeployment,
+} from '../../../core/world/message-deployment.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
 import type { DeployOptions, Guarantee, System } from '../../../core/world/system.ts';
@@ -108,7 +112,7 @@ export const maelstrom: System = {
   ],
   serves: servedWorkloads(),
   parameters: PARAMETERS,
-  worlds: ['stdio', 'virtual'],
+  worlds: MESSAGE_WORLDS,
   firstNode: 0,
   deploy,
 };
