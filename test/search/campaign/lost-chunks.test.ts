@@ -95,7 +95,7 @@ test.runIf(NO_REDIS === undefined)(
 );
 
 test.runIf(NO_REDIS === undefined).for([
-  ['one worker', ['a'], true, ['worker a cannot start abd: no libfoo. The other workers take its runs']],
+  ['one worker', ['a'], true, ['worker a cannot start abd: no libfoo; the other workers take its runs']],
   ['all workers', ['a', 'b'], 'crashed', []],
 ] as const)(
   'if the servers do not start on %s, only a worker that differs is dropped',

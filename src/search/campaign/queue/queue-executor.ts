@@ -185,7 +185,7 @@ class QueueExecutor implements Executor {
     if (isNew) this.dropped.set(worker, reason);
     this.workers = await liveProcesses(this.server.redis, 'worker');
     if (this.usable.length === 0) throw new UsageError(this.dropped.get(worker)!);
-    if (isNew) this.onRefusal(`${reason}. The other workers take its runs`);
+    if (isNew) this.onRefusal(`${reason}; the other workers take its runs`);
   }
 
   private submit(chunk: ReceivedChunk): Promise<JobResult> {

@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { versionOf } from '../../../../histories/stored-version.ts';
 import { isDiskError } from '../../../core/errors/machine-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
@@ -25,7 +24,7 @@ const GRACE = 10_000;
 /** Maximum number of distinct rejections to log, so that garbage in the queue cannot flood the log. */
 const MAX_LOGGED = 20;
 
-/** A repeated rejection takes this long, in ms, so that the workers that can run a campaign get most of its jobs. */
+/** After a rejection, a worker takes no job for this long, in ms, so that a worker that can run the job gets it. */
 const REFUSAL_PAUSE = 1_000;
 
 /** A running queue worker. */
@@ -78,24 +77,29 @@ export async function serveQueue(
     logged.add(reason);
     onRefusal(reason);
   };
+  let pauseTimer: NodeJS.Timeout | undefined;
+  let isEnding = false;
+  const giveBack = (reason: string): ChunkAnswer => {
+    void worker.pause(true);
+    clearTimeout(pauseTimer);
+    pauseTimer = setTimeout(() => isEnding || worker.resume(), REFUSAL_PAUSE).unref();
+    return { refused: `worker ${presence.id} ${reason}`, worker: presence.id };
+  };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
     const chunk = parseJob(job, log);
-    if (chunk.excluded?.includes(presence.id)) {
-      await sleep(REFUSAL_PAUSE);
-      return { refused: `worker ${presence.id} is excluded`, worker: presence.id };
-    }
+    if (chunk.excluded?.includes(presence.id)) return giveBack('is excluded');
     const giveUp = (error: unknown): never => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
       // Stop taking jobs, because the next chunk would fail too.
+      isEnding = true;
       void worker.pause(true);
       fail(error);
       throw error instanceof InvariantError ? error : new Error(`${REQUEUE_PREFIX}${error.problem}`);
     };
     const refused = refuse(chunk.spec) ?? (await whyOtherCode(chunk).catch(giveUp));
     if (refused !== undefined) {
-      if (logged.has(refused)) await sleep(REFUSAL_PAUSE);
       log(refused);
-      return { refused: `worker ${presence.id} ${refused}`, worker: presence.id };
+      return giveBack(refused);
     }
     const results = await performChunk(chunk, driver).catch(giveUp);
     const reports = results.flatMap(({ further = [], ...report }) => [
@@ -118,6 +122,7 @@ export async function serveQueue(
       return chunks;
     },
     async stop() {
+      isEnding = true;
       const graceTimer = setTimeout(() => void pool.stop(), GRACE);
       // Wait for the active jobs only while Redis is up, since their results cannot be sent otherwise.
       if (server.redis.status === 'ready')
