@@ -43,6 +43,8 @@ export interface ReadHistory {
   readonly format: HistoryFormat;
   /** Repairs and guesses made while reading; to be shown together with any verdict. */
   readonly warnings: readonly ReadWarning[];
+  /** Set if the gzip data ends early, so that any number of events may be missing. */
+  readonly isCutShort?: true;
 }
 
 /**
@@ -88,7 +90,12 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   // Values in Porcupine's logs are never key-value tuples, although some look like them.
   const { history, warnings } = normalizeValues(read, format === 'porcupine-kv' ? false : tuples);
   const message = 'the gzip data ends early, so the events after the last one are missing';
-  return { format, history, warnings: [...copied.warnings, ...warnings, ...(cutShort ? [{ message }] : [])] };
+  return {
+    format,
+    history,
+    warnings: [...copied.warnings, ...warnings, ...(cutShort ? [{ message }] : [])],
+    ...(cutShort && { isCutShort: true }),
+  };
 }
 
 function explainGuess(path: string, beginning: string): string | undefined {

@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { keepThreads } from './keep-threads.ts';
@@ -127,6 +128,19 @@ test('a torn last line is left out of a check, and said', async () => {
   const { code, err } = await momus('check', torn);
   expect(code).toBe(1);
   expect(err).toMatch(/truncated/);
+});
+
+test('a truncated gzip file does not pass', async () => {
+  const lines = ['write', 'read'].flatMap((f) =>
+    ['invoke', 'ok'].map((type) => JSON.stringify({ process: 0, type, f, value: 1 })),
+  );
+  const whole = gzipSync(`${lines.join('\n')}\n`);
+  const codes = [];
+  for (const bytes of [whole, whole.subarray(0, -4)]) {
+    writeFileSync(temporary('cut.jsonl.gz'), bytes);
+    codes.push((await momus('check', temporary('cut.jsonl.gz'))).code);
+  }
+  expect(codes).toEqual([0, 2]);
 });
 
 test('a run that passes prints its verdict and keeps its record', async () => {

@@ -1,5 +1,5 @@
 import { vacuity } from '../../../../checkers/any-run/vacuity.ts';
-import type { Verdict } from '../../../../checkers/checker.ts';
+import type { Checker, Verdict } from '../../../../checkers/checker.ts';
 import { runChecker } from '../../../../checkers/compose.ts';
 import { renumbered } from '../../../../checkers/renumbered.ts';
 import { strongestFirst } from '../../../../checkers/strongest-first.ts';
@@ -21,6 +21,21 @@ import { tuplesOf } from './tuples.ts';
 
 type Send = (news: CheckMessage) => void;
 
+/** The missing events may have a violation, so the rest cannot pass. */
+const CUT_SHORT: Checker = {
+  name: 'file',
+  about: 'the file is complete',
+  check: () => ({
+    checker: 'file',
+    valid: 'unknown',
+    anomalies: [],
+    counts: {},
+    vacuous: [],
+    reason:
+      'the gzip data ends early; fetch the file again, or unpack it to check only the events that it has',
+  }),
+};
+
 /** Reads and checks a history, and sends a message after each step. Never rejects: errors are sent, too. */
 export async function checkHistory(task: CheckTask, send: Send): Promise<void> {
   try {
@@ -41,7 +56,12 @@ async function judgeFile({ file, path, format, flags, budget, from }: CheckTask,
   const { checkers, takenFor } = chooseCheckers(history, file);
   requireInvocations(checkers, history, file);
   requireRecognizedWrites(checkers, history, file);
-  const allCheckers = [...checkers, ...successesIfNone(checkers, history), vacuity()];
+  const allCheckers = [
+    ...checkers,
+    ...successesIfNone(checkers, history),
+    vacuity(),
+    ...(parsed.isCutShort ? [CUT_SHORT] : []),
+  ];
   send({
     news: 'read',
     events: history.length,
