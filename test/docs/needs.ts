@@ -11,6 +11,7 @@ import {
 
 /** The names that a page may use in `<!-- needs: ... -->`, besides `npm:PACKAGE`. */
 export const NEEDS: Readonly<Record<string, readonly Requirement[]>> = {
+  tracing: [TRACING],
   postgres: [TRACING, POSTGRES],
   etcd: [TRACING, ETCD],
   redis: [TRACING, REDIS],
