@@ -13,6 +13,7 @@ export function diskDecoder(host: Omit<DiskContext, 'isTaken'>): Omit<DiskDecode
       get workingDirectory() {
         return host.workingDirectory;
       },
+      journals: host.journals,
       onCall: (call, control) => host.onCall(call, control),
       onResult: (call, result) => host.onResult(call, result),
       isTaken: (path) => decoders.slice(0, i).some((earlier) => earlier.covers(path)),

@@ -85,6 +85,8 @@ export interface FileEvent extends CallControl {
 export interface DiskContext {
   /** The directory in which the host's programs were started. */
   readonly workingDirectory: string;
+  /** The shapes of the files that are named like logs, but that programs read. A decoder adds those that it sees. */
+  readonly journals?: Set<string> | undefined;
   onCall(call: Call, control: CallControl): void;
   /** `call` is the object that `onCall` has received. */
   onResult(call: Call, result: CallResult): void;

@@ -124,6 +124,8 @@ export interface TestSurvey {
   readonly databases: readonly DatabaseLogin[];
   /** The calls of each operation, by its number. Only the planner needs them. */
   readonly calls?: Readonly<Record<number, readonly CallAccess[]>> | undefined;
+  /** The shapes of the files that are named like logs, but that the operations read. */
+  readonly journals?: readonly string[] | undefined;
   /** Why no trial of this test would be meaningful. */
   readonly obstacle?: string | undefined;
   /** Descriptions of the requests that cannot be sent again. */

@@ -23,8 +23,8 @@ export class TrialRunner {
   private readonly serialRuns = new Map<string, Promise<TrialRun>>();
   private otherSeed: Promise<TrialRunner | undefined> | undefined;
 
-  constructor({ operations, databases }: TestSurvey, perform: PerformRun) {
-    this.survey = { operations, databases };
+  constructor({ operations, databases, journals }: TestSurvey, perform: PerformRun) {
+    this.survey = { operations, databases, ...(journals && { journals }) };
     this.perform = perform;
   }
 

@@ -205,6 +205,12 @@ describe('a service that keeps a counter in a file', () => {
     ]);
   });
 
+  test('a file that is named like a log is data if the service reads it', async () => {
+    const { findings, text } = await interleaved('in a log', 1);
+    expect(findings).toEqual(['race: POST /count twice']);
+    expect(text).toContain('api.files/count.log[].content is 1 instead of 2');
+  });
+
   test('a delayed job of the thread pool shows a race in memory', async () => {
     expect((await interleaved('hashing', 1)).findings).toEqual(['race: POST / twice']);
   });

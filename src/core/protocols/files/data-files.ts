@@ -1,5 +1,5 @@
-import type { Disk, FileEvent } from '../disk.ts';
-import { nameOf, parentOf } from './file-names.ts';
+import type { Disk, DiskContext, FileEvent } from '../disk.ts';
+import { nameOf, parentOf, shapeOf } from './file-names.ts';
 
 const PSEUDO_FILE = /^\/(proc|sys|dev)(\/|$)/;
 /** A name such as `000003.log` is that of the write-ahead log of LevelDB or RocksDB, which holds data. */
@@ -18,15 +18,28 @@ const CONFIGURATION =
 const SEED_FILE =
   /^((data|db|storage|store|state|uploads|var)\/.+|[^/]+\.(json|jsonl|ndjson|txt|csv|dat|db))$/;
 
-/** Whether a file is no part of a program's state: a log, a cache of its runtime, or a file of the kernel. */
-export function isIgnored(path: string): boolean {
-  return PSEUDO_FILE.test(path) || LOG.test(path) || RUNTIME_CACHE.test(path);
+/** Whether a path names a cache of a runtime, or a file of the kernel. */
+export function isNeverState(path: string): boolean {
+  return PSEUDO_FILE.test(path) || RUNTIME_CACHE.test(path);
+}
+
+export function isLog(path: string): boolean {
+  return LOG.test(path);
+}
+
+/** Whether a file is no part of a program's state. A log is state only if a program reads it, as it reads a journal. */
+export function isIgnored(path: string, { workingDirectory, journals }: DiskContext): boolean {
+  return isNeverState(path) || (isLog(path) && !journals?.has(shapeOf(nameOf(path, workingDirectory))));
 }
 
 /** Whether the path alone shows that reading it is not a call, as for code and installed packages. */
 export function isNeverData(path: string): boolean {
   return (
-    CODE.test(path) || SYSTEM.test(path) || PACKAGES.test(path) || CONFIGURATION.test(path) || isIgnored(path)
+    CODE.test(path) ||
+    SYSTEM.test(path) ||
+    PACKAGES.test(path) ||
+    CONFIGURATION.test(path) ||
+    isNeverState(path)
   );
 }
 

@@ -38,6 +38,10 @@ export class FileContents implements Contents {
     this.context = context;
   }
 
+  get hasBegun(): boolean {
+    return this.originals !== undefined;
+  }
+
   get unread(): string[] {
     return [...this.blindSpots];
   }
@@ -99,7 +103,7 @@ export class FileContents implements Contents {
         if (!originals.has(path)) originals.set(path, { disk: disk!, ...MISSING });
     }
     return [...originals.keys()].sort().flatMap((path) => {
-      if (isIgnored(path) || this.context.isTaken(path)) return [];
+      if (isIgnored(path, this.context) || this.context.isTaken(path)) return [];
       const before = originals.get(path)!;
       const after = this.stateAt(before.disk, path);
       return JSON.stringify(before.content) === JSON.stringify(after.content)
@@ -159,7 +163,7 @@ export class FileContents implements Contents {
         this.blindSpots.add(`the files in ${this.shapeAt(root)} after the first ${MAX_PATHS}`);
         break;
       }
-      if (disk.entry(path)?.type !== 'directory' || isIgnored(path)) continue;
+      if (disk.entry(path)?.type !== 'directory' || isIgnored(path, this.context)) continue;
       for (const name of disk.list(path).sort()) paths.push(childOf(path, name));
     }
     return paths;

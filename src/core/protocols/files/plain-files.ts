@@ -1,6 +1,6 @@
 import type { Call } from '../call.ts';
 import type { DiskContext, DiskDecoder, FileEvent } from '../disk.ts';
-import { isIgnored, isNeverData, readsData } from './data-files.ts';
+import { isIgnored, isLog, isNeverData, readsData } from './data-files.ts';
 import { FileContents } from './file-contents.ts';
 import { nameOf, shapeOf } from './file-names.ts';
 
@@ -19,7 +19,11 @@ export function plainFiles(context: DiskContext): DiskDecoder {
 
   const onEvent = (event: FileEvent): boolean => {
     const { kind, path, from } = event;
-    if (kind.endsWith('lock') || (isIgnored(path) && (kind !== 'rename' || isIgnored(from!)))) return true;
+    // A trial and its serial runs must compare the same files, so they learn of no further journal.
+    if (kind === 'read' && !contents.hasBegun && isLog(path) && !isNeverData(path))
+      context.journals?.add(shapeOf(nameOf(path, context.workingDirectory)));
+    const isSkipped = isIgnored(path, context) && (kind !== 'rename' || isIgnored(from!, context));
+    if (kind.endsWith('lock') || isSkipped) return true;
     if (kind === 'open' || (kind !== 'sync' && !READS.has(kind))) contents.beforeChange(event);
     if (!isCall(event)) return true;
     if (kind === 'rename' || (kind === 'create' && event.disk.entry(path) === undefined)) created.add(path);

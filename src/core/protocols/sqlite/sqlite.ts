@@ -1,6 +1,6 @@
 import type { Contents, TableChanges } from '../contents.ts';
 import type { DiskContext, DiskDecoder, FileEvent } from '../disk.ts';
-import { isIgnored } from '../files/data-files.ts';
+import { isLog, isNeverState } from '../files/data-files.ts';
 import { nameOf, parentOf, shapeOf } from '../files/file-names.ts';
 import { DatabaseFile } from './database-file.ts';
 import { isReadLock, Locks } from './locks.ts';
@@ -108,7 +108,7 @@ class SqliteDecoder implements DiskDecoder, Contents {
     const { context, databases, created } = this;
     const { disk } = event;
     const path = databases.has(event.path) ? event.path : event.path.replace(SIDE_FILE, '');
-    if (databases.has(path) || isIgnored(path)) return databases.get(path);
+    if (databases.has(path) || isNeverState(path) || isLog(path)) return databases.get(path);
     if (!isReadLock(event)) {
       const size = disk.entry(path)?.size ?? 0;
       if (size === 0 || size % 512 !== 0 || !hasMagic(disk.read(path, 0, HEADER_BYTES))) return undefined;

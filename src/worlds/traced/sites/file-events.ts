@@ -1,7 +1,7 @@
 import { readlinkSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { FileEvent } from '../../../core/protocols/disk.ts';
-import { isIgnored, isNeverData } from '../../../core/protocols/files/data-files.ts';
+import { isNeverData, isNeverState } from '../../../core/protocols/files/data-files.ts';
 import { CallError } from '../kernel/call-error.ts';
 import {
   O_ACCMODE,
@@ -87,7 +87,10 @@ function onPath(thread: Caller, call: number): Operation | undefined {
   const isAt = /at2?$/.test(name) && !/^(creat|l?stat)$/.test(name);
   const written = absolutePath(thread, index, isAt);
   const isRead = kind === 'stat' || kind === 'read' || kind === 'list';
-  if (written === undefined || (isRead ? isNeverData(written) : source === undefined && isIgnored(written)))
+  if (
+    written === undefined ||
+    (isRead ? isNeverData(written) : source === undefined && isNeverState(written))
+  )
     return undefined;
   const { files } = thread.process.machine;
   const last = isRead || /^(open|creat|truncate)/.test(name);

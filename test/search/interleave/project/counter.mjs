@@ -3,14 +3,14 @@ import { randomInt } from 'node:crypto';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 
-export function counter(mode) {
-  const read = async () => Number(await readFile('count', 'utf8').catch(() => '0'));
+export function counter(mode, file = 'count') {
+  const read = async () => Number(await readFile(file, 'utf8').catch(() => '0'));
   let isBusy = false;
   const increment = async () => {
     const count = (await read()) + 1;
-    const temporary = `count.${randomInt(1e9)}`;
+    const temporary = `${file}.${randomInt(1e9)}`;
     await writeFile(temporary, String(count));
-    await rename(temporary, 'count');
+    await rename(temporary, file);
     return [200, { count, server: randomInt(1e4) }];
   };
   const exclusively = async () => {
@@ -35,4 +35,4 @@ export function counter(mode) {
   };
 }
 
-if (process.argv[1].endsWith('/counter.mjs')) createServer(counter(process.argv[2])).listen(80);
+if (process.argv[1].endsWith('/counter.mjs')) createServer(counter(...process.argv.slice(2))).listen(80);

@@ -29,6 +29,7 @@ const increments =
 
 test('racy', HASTY, increments('counter.mjs', 'racy'));
 for (const mode of ['conflict', 'unhandled']) test(mode, increments('counter.mjs', mode));
+test('in a log', HASTY, increments('counter.mjs', 'racy', 'count.log'));
 test('declared', { interleave: 1 }, increments('counter.mjs', 'racy'));
 test('synchronous', increments('journal.mjs'));
 

@@ -7,6 +7,7 @@ import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import type { CallerWatch } from './callers/caller-watch.ts';
 import { watchConnection } from './connection-watch.ts';
 import type { Databases } from './databases.ts';
+import type { DiskListener } from './disk/disk-watch.ts';
 import { PendingCall } from './pending-call.ts';
 import { loadedProtocols } from './protocols.ts';
 import { Receivers } from './receivers.ts';
@@ -37,6 +38,8 @@ export class CallWatch {
   readonly opaque = new Set<string>();
   /** The state of the watched disks, by host. */
   readonly disks = new Map<string, Contents>();
+  /** See `DiskContext.journals`. */
+  readonly journals = new Set<string>();
   /** The connections on which the test sends its operations. */
   readonly testConnections = new WeakSet<object>();
   /** The connections that database servers may not have accepted yet, and the programs of those that they have. */
@@ -89,7 +92,7 @@ export class CallWatch {
     traffic.jobGate ??= (name, owner, finish) => this.reportJob(host, name, owner, finish);
     if (this.disks.has(host)) return;
     const reported = new WeakMap<Call, PendingCall>();
-    const { contents } = new (loadedProtocols().DiskWatch)(this.sim, host, {
+    const listener: DiskListener = {
       ignores: (process) => {
         if (!this.isDatabaseServer(host, process)) return false;
         if (this.localClients.has(process))
@@ -117,7 +120,8 @@ export class CallWatch {
         this.report(reported.get(call)!);
       },
       onResult: (call, result) => reported.get(call)?.addResult(call, result),
-    });
+    };
+    const { contents } = new (loadedProtocols().DiskWatch)(this.sim, host, listener, this.journals);
     this.disks.set(host, contents);
     void this.databases?.addDisk(host, contents);
   }

@@ -122,6 +122,7 @@ export class SystemObserver {
       databases: [...this.calls.logins.values()],
       calls: Object.fromEntries(operations.map(({ number }) => [number, callsOf(number).map(accessOf)])),
       skipped: survey.skipped,
+      ...(this.calls.journals.size > 0 && { journals: [...this.calls.journals] }),
     };
     return this.transactions.excludeFrom(whole, callsOf);
   }
@@ -144,6 +145,7 @@ export class SystemObserver {
   async prepare(survey: TestSurvey): Promise<void> {
     const { calls, databases } = this;
     const logins = [...survey.databases, ...calls.logins.values()];
+    for (const journal of survey.journals ?? []) calls.journals.add(journal);
     this.isPreparing = true;
     await databases.begin(logins);
     this.isPreparing = false;

@@ -36,7 +36,7 @@ export class DiskWatch {
   /** The state of the host's files and SQLite databases. */
   readonly contents: Contents;
 
-  constructor(sim: Simulation, host: string, listener: DiskListener) {
+  constructor(sim: Simulation, host: string, listener: DiskListener, journals?: Set<string>) {
     const machine = sim.machines.get(host)!;
     // Programs may change their directory with each request, so file names are relative to the one in which they were started.
     let workingDirectory = startDirectoryOf(sim, machine);
@@ -45,6 +45,7 @@ export class DiskWatch {
       get workingDirectory() {
         return workingDirectory ?? '/';
       },
+      journals,
       onCall: (call, control) =>
         listener.onCall({
           call,
