@@ -205,6 +205,12 @@ describe('a service that keeps a counter in a file', () => {
     ]);
   });
 
+  test('a file that is named like a log is data if the service reads it', async () => {
+    const { findings, text } = await interleaved('in a log', 1);
+    expect(findings).toEqual(['race: POST /count twice']);
+    expect(text).toContain('api.files/count.log[].content is 1 instead of 2');
+  });
+
   test('a delayed job of the thread pool shows a race in memory', async () => {
     expect((await interleaved('hashing', 1)).findings).toEqual(['race: POST / twice']);
   });
@@ -213,6 +219,11 @@ describe('a service that keeps a counter in a file', () => {
     const { findings, text } = await interleaved('late duplicate', 9);
     expect(findings).toEqual(['half-done: POST /, after changing requests.payments']);
     expect(text).toContain('requests.payments[] also has');
+  });
+
+  test('a POST that may be a query gives only a possible violation', async () => {
+    const { code, text } = await interleaved('quote', 3);
+    expect([code, text]).toEqual([2, expect.stringContaining('only POST requests to payments differ')]);
   });
 
   test('a mock in the process of the test may call back', async () => {

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { versionOf } from '../../../../histories/stored-version.ts';
 import { isDiskError } from '../../../core/errors/machine-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError } from '../../../core/faults/invariant.ts';
+import { missingSecrets } from '../../../core/spec/secret-parameters.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { StoreError } from '../../../store/store-error.ts';
@@ -24,7 +24,7 @@ const GRACE = 10_000;
 /** Maximum number of distinct rejections to log, so that garbage in the queue cannot flood the log. */
 const MAX_LOGGED = 20;
 
-/** A repeated rejection takes this long, in ms, so that the workers that can run a campaign get most of its jobs. */
+/** After a rejection, a worker takes no job for this long, in ms, so that a worker that can run the job gets it. */
 const REFUSAL_PAUSE = 1_000;
 
 /** A running queue worker. */
@@ -77,20 +77,29 @@ export async function serveQueue(
     logged.add(reason);
     onRefusal(reason);
   };
+  let pauseTimer: NodeJS.Timeout | undefined;
+  let isEnding = false;
+  const giveBack = (reason: string): ChunkAnswer => {
+    void worker.pause(true);
+    clearTimeout(pauseTimer);
+    pauseTimer = setTimeout(() => isEnding || worker.resume(), REFUSAL_PAUSE).unref();
+    return { refused: `worker ${presence.id} ${reason}`, worker: presence.id };
+  };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
     const chunk = parseJob(job, log);
+    if (chunk.excluded?.includes(presence.id)) return giveBack('is excluded');
     const giveUp = (error: unknown): never => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
       // Stop taking jobs, because the next chunk would fail too.
+      isEnding = true;
       void worker.pause(true);
       fail(error);
       throw error instanceof InvariantError ? error : new Error(`${REQUEUE_PREFIX}${error.problem}`);
     };
     const refused = refuse(chunk.spec) ?? (await whyOtherCode(chunk).catch(giveUp));
     if (refused !== undefined) {
-      if (logged.has(refused)) await sleep(REFUSAL_PAUSE);
       log(refused);
-      return { refused: `worker ${presence.id} ${refused}`, worker: presence.id };
+      return giveBack(refused);
     }
     const results = await performChunk(chunk, driver).catch(giveUp);
     const reports = results.flatMap(({ further = [], ...report }) => [
@@ -103,6 +112,7 @@ export async function serveQueue(
     chunks++;
     return {
       reports: reports.map(({ whole, ...report }) => ({ ...report, hasWhole: whole !== undefined })),
+      worker: presence.id,
       ...versionOf('message'),
     };
   }, pool.threads);
@@ -112,6 +122,7 @@ export async function serveQueue(
       return chunks;
     },
     async stop() {
+      isEnding = true;
       const graceTimer = setTimeout(() => void pool.stop(), GRACE);
       // Wait for the active jobs only while Redis is up, since their results cannot be sent otherwise.
       if (server.redis.status === 'ready')
@@ -125,6 +136,8 @@ export async function serveQueue(
 
 /** Returns why this machine would test other code than the campaign's machine, or undefined. */
 async function whyOtherCode({ spec, code }: ReceivedChunk): Promise<string | undefined> {
+  const missing = missingSecrets(spec);
+  if (missing !== undefined) return `cannot run ${spec.system}: ${missing}`;
   try {
     if (code === (await codeOf(spec))) return undefined;
     return `has other modules, programs or variables for ${spec.system} than the campaign; install the same files on both machines`;

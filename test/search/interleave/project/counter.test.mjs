@@ -29,6 +29,7 @@ const increments =
 
 test('racy', HASTY, increments('counter.mjs', 'racy'));
 for (const mode of ['conflict', 'unhandled']) test(mode, increments('counter.mjs', mode));
+test('in a log', HASTY, increments('counter.mjs', 'racy', 'count.log'));
 test('declared', { interleave: 1 }, increments('counter.mjs', 'racy'));
 test('synchronous', increments('journal.mjs'));
 
@@ -106,6 +107,14 @@ test('limits', async ({ host }) => {
 test('hashing', async ({ host }) => {
   await host('api').start('memory.mjs', 'signUp');
   await (await fetch('http://api/', { method: 'POST' })).text();
+});
+
+test('quote', async ({ host }) => {
+  const quote = (_, response) => response.end('19');
+  await host('payments').run(() => void createServer(quote).listen(80));
+  await host('api').start('memory.mjs', 'quote');
+  await (await fetch('http://api/', { method: 'POST' })).text();
+  await (await fetch('http://api/')).text();
 });
 
 for (const [name, handler] of [
