@@ -36,7 +36,7 @@ const acknowledgesTimeout = (condition: string): Edit =>
 export const BUGS = {
   /** A write that times out is acknowledged. A delay then loses it. */
   'early-ack': { edits: [acknowledgesTimeout('True')] },
-  /** The same, but only at some positions in the log. */
+  /** A write that times out is acknowledged at some positions in the log. */
   'rare-ack': { edits: [acknowledgesTimeout('index % 64 == 63')], isRare: true },
   /** A vote ignores the length of the candidate's log. A delay or a crash then loses writes. */
   'short-log': { edits: [edit('on_candidate', ', length) >=', ', len(self.log)) >=')] },
@@ -58,7 +58,7 @@ export const BUGS = {
   },
   /** The journal is never synced. Only a power loss loses writes. */
   'no-sync': { edits: [syncsDirectory('fsync'), syncsDirectory('fdatasync')] },
-  /** The same, but only with the drawn setting `sync=fdatasync`. */
+  /** The journal is not synced with the drawn setting `sync=fdatasync`. */
   'no-datasync': { edits: [syncsDirectory('fdatasync')] },
   /** Recovery crashes on a torn record. */
   'torn-tail': {

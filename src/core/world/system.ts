@@ -44,6 +44,10 @@ export interface FailurePattern {
   readonly anomalies: readonly string[];
   /** The failure must follow one of these faults, named as in findings: `power loss`, `kill`, `partition`. Default: it needs no fault. */
   readonly after?: readonly string[];
+  /** The failure must follow none of these faults. */
+  readonly without?: readonly string[];
+  /** If set, an earlier operation or fault must match this pattern, written as the JSON of `[f, argument, result, error]`. */
+  readonly operation?: RegExp;
   /** If set, the anomaly's message or log lines must match this pattern. */
   readonly message?: RegExp;
 }
@@ -62,13 +66,13 @@ export interface Weakness extends FailurePattern {
 export interface UpstreamBug extends FailurePattern {
   /** One sentence. */
   readonly about: string;
-  /** The URL of its report. */
+  /** The URL of its report. In built-in modules, a path in `found/` refers to Momus's repository. */
   readonly link: string;
   /**
    * The affected versions of the first program in `requires`, with one range for each release branch. A range without
-   * `fixedIn` includes all later versions.
+   * `fixedIn` includes all later versions. Default: every version.
    */
-  readonly versions: readonly { readonly since: string; readonly fixedIn?: string }[];
+  readonly versions?: readonly { readonly since: string; readonly fixedIn?: string }[];
 }
 
 /** A system under test: its assumptions, guarantees and seeded bugs, and how to deploy it. */

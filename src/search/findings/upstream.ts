@@ -10,7 +10,7 @@ import { programsOf } from '../../run/judging/judge.ts';
 import { isOlder } from '../../worlds/local/npm-packages.ts';
 import { installedIn } from '../../worlds/local/programs/required.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
-import { faultsBefore } from './fault-names.ts';
+import { faultsBefore, lastEventOf } from './fault-names.ts';
 
 /** The version of the first program that a system requires, if that program prints one. */
 export function serverVersionOf(test: ResolvedSpec): string | undefined {
@@ -36,13 +36,14 @@ export function upstreamBugOf(
   if (test.kind !== 'system') return undefined;
   for (const bug of test.system.upstreamBugs?.(parametersOf(test, spec)) ?? []) {
     if (!allows(bug, symptomKey, anomaly, history)) continue;
+    const { about, link, versions } = bug;
+    if (versions === undefined) return { about, link };
     for (const version of versionsIn(test, spec)) {
-      const range = bug.versions.find(
+      const range = versions.find(
         ({ since, fixedIn }) =>
           !isOlder(version, since) && (fixedIn === undefined || isOlder(version, fixedIn)),
       );
-      if (range)
-        return { about: bug.about, link: bug.link, ...(range.fixedIn && { fixedIn: range.fixedIn }) };
+      if (range) return { about, link, ...(range.fixedIn && { fixedIn: range.fixedIn }) };
     }
   }
   return undefined;
@@ -50,7 +51,7 @@ export function upstreamBugOf(
 
 /** Whether an anomaly, whose symptom has this key, matches a weakness or an upstream bug. */
 export function allows(
-  { anomalies, message, after }: FailurePattern,
+  { anomalies, message, after, without, operation }: FailurePattern,
   key: string,
   anomaly: Anomaly,
   history: History,
@@ -58,14 +59,26 @@ export function allows(
   // A weakness that allows stale reads does not allow a stale read which shows that data is lost for good.
   const isListed =
     anomalies.includes(key) || (anomalies.includes(anomaly.kind) && anomaly.loss === undefined);
+  if (!isListed || message?.test([anomaly.message, ...(anomaly.stack ?? [])].join('\n')) === false)
+    return false;
+  const events = locatingEvents(anomaly, history);
+  const faults = faultsBefore(events, history, hadEffect);
   return (
-    isListed &&
-    (after === undefined ||
-      faultsBefore(locatingEvents(anomaly, history), history, hadEffect).some((name) =>
-        after.includes(name),
-      )) &&
-    (message?.test([anomaly.message, ...(anomaly.stack ?? [])].join('\n')) ?? true)
+    (after?.some((name) => faults.includes(name)) ?? true) &&
+    !without?.some((name) => faults.includes(name)) &&
+    (operation === undefined || hasOperation(operation, history, lastEventOf(events, history)))
   );
+}
+
+/** Whether an operation that began before the event `last` matches. If `last` is -1, any operation counts. */
+function hasOperation(pattern: RegExp, history: History, last: number): boolean {
+  for (let i = 0; i < (last < 0 ? history.length : last); i++) {
+    const end = history.pair[i]!;
+    if (end >= 0 && end < i) continue;
+    const outcome = end < 0 ? [] : [history.value(end), history.error(end)];
+    if (pattern.test(JSON.stringify([history.fName(i), history.value(i), ...outcome]))) return true;
+  }
+  return false;
 }
 
 /** The parameters of a test, with the server settings that were drawn for one of its runs. */

@@ -26,6 +26,14 @@ export const antietcd: System = {
   bugs: {},
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'] },
   parameters: PARAMETERS,
+  upstreamBugs: () => [
+    {
+      about: 'a follower crashes if the leader releases a lock that the follower dropped for a snapshot',
+      link: 'found/SERVERS.md#antietcd',
+      anomalies: ['crashed'],
+      message: /BUG: revision \d+ not locked/,
+    },
+  ],
   worlds: ['virtual', 'sim', 'linux'],
   module: import.meta.url,
   tries: [

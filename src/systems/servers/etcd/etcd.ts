@@ -2,6 +2,7 @@ import { PADDING_TUNABLE } from '../shared/padding.ts';
 import type { System } from '../toolkit.ts';
 import { etcdDeployment } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
+import { UPSTREAM_BUGS } from './upstream-bugs.ts';
 
 export const etcd: System = {
   name: 'etcd',
@@ -54,6 +55,7 @@ export const etcd: System = {
   },
   // By default a member needs a snapshot only once it is 5,000 entries behind. Version 3.4 ignores this variable.
   variants: [{ settings: 'ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES=10' }],
+  upstreamBugs: () => UPSTREAM_BUGS,
   worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: etcdDeployment,

@@ -38,7 +38,9 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
       await start(survivor, { mode: FORCED });
       await ready(survivor);
       await memberSteps([survivor], steps)('check the members', async (members) => {
-        if (members.length > 1) throw new Error(`the new cluster has ${members.length} members instead of 1`);
+        const reason = members.some(({ isLearner }) => isLearner) ? ', because it has kept a learner' : '';
+        if (members.length > 1)
+          throw new Error(`the new cluster has ${members.length} members instead of 1${reason}`);
       });
       // With the flag, any later restart would remove the other members again.
       await stop(survivor);

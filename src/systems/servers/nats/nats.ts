@@ -2,6 +2,7 @@ import { PADDING_TUNABLE } from '../shared/padding.ts';
 import { ownSettings, type System, type Weakness } from '../toolkit.ts';
 import { natsDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
+import { upstreamBugs } from './upstream-bugs.ts';
 
 const LAZY_SYNC: Weakness = {
   about:
@@ -74,6 +75,7 @@ export const nats: System = {
     (new Map(ownSettings(parameters)).get('jetstream.sync_interval') ?? parameters.sync) === 'always'
       ? [WRITE_ERROR_ASSERTIONS, UNPROTECTED_WIPES]
       : [LAZY_SYNC, WRITE_ERROR_ASSERTIONS, UNPROTECTED_WIPES],
+  upstreamBugs: (parameters) => upstreamBugs(parameters as Settings),
   // Message block files, of both a stream and its Raft log.
   checksummedFiles: '*.blk',
   module: import.meta.url,

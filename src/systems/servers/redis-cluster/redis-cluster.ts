@@ -32,6 +32,17 @@ export const redisCluster: System = {
   parameters: PARAMETERS,
   tunables: TUNABLES,
   weaknesses: () => [ASYNCHRONOUS_REPLICATION, NEWER_SNAPSHOT, ...DAMAGED_LOGS],
+  upstreamBugs: () => [
+    {
+      about: 'nodes.conf is replaced without a sync, so a power loss can destroy it',
+      link: 'found/servers/redis-cluster-config',
+      anomalies: ['crashed'],
+      message: /corrupted cluster config file/,
+      after: ['power loss'],
+      without: ['corruption'],
+      versions: [{ since: '8.8' }],
+    },
+  ],
   worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: redisClusterDeployment,

@@ -2,6 +2,7 @@ import { PADDING_TUNABLE } from '../shared/padding.ts';
 import type { System, Weakness } from '../toolkit.ts';
 import { zookeeperDeployment } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
+import { UPSTREAM_BUGS } from './upstream-bugs.ts';
 
 const LOCAL_READS: Weakness = {
   about: 'a server answers reads from its local state, which may be stale',
@@ -66,6 +67,7 @@ export const zookeeper: System = {
   // Disable the admin server and the JVM's optimizing compiler, which only cost time in a short run.
   variants: [{ settings: 'admin.enableServer=false;-XX:TieredStopAtLevel=1' }],
   weaknesses: ({ sync }) => [sync ? SYNC_WITHOUT_QUORUM : LOCAL_READS],
+  upstreamBugs: () => UPSTREAM_BUGS,
   worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,
   deploy: zookeeperDeployment,
