@@ -233,16 +233,13 @@ test('a suite without a successful request is not searched, and a known finding 
   expect(out).not.toContain('tried');
 });
 
-test('a campaign file with a test that never ran passes, except in strict mode', async () => {
+test('a campaign file with a test that never ran is unknown', async () => {
   const at = project('unfinished');
   writeFileSync(at('campaign.yaml'), 'systems: [abd, raft]\ntimeLimit: 2s\nseeds: 1\nstop: { runs: 1 }\n');
-  const run = (...flags: string[]) => momus('campaign', at('campaign.yaml'), '--threads', '1', ...flags);
-  expect(await run('--store', at('store'))).toMatchObject({
-    code: 0,
-    out: expect.stringMatching(/^ +\d+ of \d+ tests never ran/m),
-  });
-  expect(await run('--store', at('strict'), '--strict')).toMatchObject({
+  expect(
+    await momus('campaign', at('campaign.yaml'), '--threads', '1', '--store', at('store')),
+  ).toMatchObject({
     code: 2,
-    out: expect.stringMatching(/\? unknown in strict mode: \d+ of \d+ tests never ran/),
+    out: expect.stringMatching(/\? unknown: \d+ of \d+ tests never ran/),
   });
 });

@@ -92,15 +92,12 @@ export function hasTestedNothing({ tally: { total } }: CampaignRun): boolean {
   return total.valid === 0 && (total.invalid === 0 || total.operations === 0);
 }
 
-/** Counts the strict tests of a campaign file that have no run. Any other campaign may only sample its tests. */
+/** Counts the tests of a campaign file that have no run. A general campaign may only sample its tests. */
 export function untestedIn(run: CampaignRun): number {
   const { cells, tally } = run;
   // A known crash during the boot leaves all tests of a general campaign untested.
   if (run.isGeneral && hasTestedNothing(run)) return cells.size;
-  return [...cells].filter(
-    ([id, { draw, resolved }]) =>
-      resolved.spec.strict && draw === undefined && tally.cells.get(id)!.runs === 0,
-  ).length;
+  return [...cells].filter(([id, { draw }]) => draw === undefined && tally.cells.get(id)!.runs === 0).length;
 }
 
 /** Counts the tests that are `unknown` because no run covered a goal, gap, guarantee or capability. */

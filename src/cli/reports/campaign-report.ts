@@ -144,7 +144,7 @@ function fileVerdict(run: CampaignRun, ending: Ending, { paint }: Style): string
     lines.push(`  ${paint.yellow(`? unknown${mode}: ${counted(uncovered, 'test')} with blind spots`)}`);
   if (neverRan > 0)
     lines.push(
-      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown in strict mode: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
+      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
     );
   if (run.known === undefined) return lines;
   const newCount = run.tally.findings.all.filter(({ status }) => status === 'new').length;
@@ -152,7 +152,7 @@ function fileVerdict(run: CampaignRun, ending: Ending, { paint }: Style): string
     ...lines,
     newCount > 0
       ? paint.red.bold(`✗ ${counted(newCount, 'new finding')}`)
-      : uncoveredTests(run) > 0 || hasUndecidedTest(run)
+      : uncovered + neverRan > 0 || hasUndecidedTest(run)
         ? paint.yellow('? no new finding, but no verdict')
         : paint.green('✓ no new finding'),
   ];

@@ -21,7 +21,7 @@ export interface ReportedCampaign {
   readonly isInterrupted: boolean;
   /** The number of tests that are `unknown` because of a goal or gap that no run covered. */
   readonly unreached: number;
-  /** The number of strict tests of a campaign file that have no run. */
+  /** The number of tests of a campaign file that have no run. */
   readonly untested?: number;
 }
 

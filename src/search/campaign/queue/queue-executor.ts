@@ -109,7 +109,11 @@ class QueueExecutor implements Executor {
   }
 
   capacity(): number {
-    return Math.max(MIN_CHUNKS, threadsOf(this.usable) * CHUNKS_PER_THREAD);
+    return Math.max(MIN_CHUNKS, this.threads() * CHUNKS_PER_THREAD);
+  }
+
+  threads(): number {
+    return Math.max(1, threadsOf(this.usable));
   }
 
   /** If the servers do not start on a worker, the chunk goes to the other workers. They show whether the servers or that machine are at fault. */
@@ -188,13 +192,13 @@ class QueueExecutor implements Executor {
     if (isNew) this.onRefusal(`${reason}; the other workers take its runs`);
   }
 
-  private submit(chunk: ReceivedChunk): Promise<JobResult> {
+  private submit({ isUrgent = false, ...chunk }: ReceivedChunk): Promise<JobResult> {
     if (this.stopping) return Promise.resolve('stopped');
     const id = `${this.jobPrefix}-${this.jobCount++}`;
     return new Promise((resolve, reject) => {
       const waiting: PendingJob = { id, end: resolve, isQueued: false, missing: 0 };
       this.waiting.set(id, waiting);
-      this.server.queue.add('chunk', sentChunk(chunk), { jobId: id }).then(() => {
+      this.server.queue.add('chunk', sentChunk(chunk), { jobId: id, lifo: isUrgent }).then(() => {
         waiting.isQueued = true;
       }, reject);
     });
