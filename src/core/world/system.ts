@@ -40,7 +40,10 @@ export type Lecture = (typeof LECTURES)[number];
 
 /** The failures that a weakness or an upstream bug causes. */
 export interface FailurePattern {
-  /** The anomaly kinds. `lost data`, `stale data` and `isolation` each stand for a whole category of kinds. */
+  /**
+   * The anomaly kinds. `lost data`, `stale data` and `isolation` each stand for a whole category of kinds.
+   * `corrupt-state NAME` stands for one integrity check.
+   */
   readonly anomalies: readonly string[];
   /** The failure must follow one of these faults, named as in findings: `power loss`, `kill`, `partition`. Default: it needs no fault. */
   readonly after?: readonly string[];

@@ -58,9 +58,11 @@ export async function judgeFailure(
 ): Promise<Judgement> {
   const { cause } = failing;
   const rest = withoutSuspects(trials.script, cause, suspects);
+  // Whether a power loss finds unsynced data depends on the schedule, which the replay changes.
+  const replays = cause.files && classesIn(rest).includes(POWER_LOSS) ? POWER_LOSS_PROOFS : 1;
   const isUnexplained =
     (suspects.length === 0 && !cause.documented) ||
-    (!suspects.some(needsNothing) && (await trials.shows(rest, 0)) !== undefined);
+    (!suspects.some(needsNothing) && (await trials.firstShowing(rest, replays)) !== undefined);
   // A power loss includes a kill, so the replay without a known crash has no power loss either.
   const mayHidePowerLoss =
     !cause.documented &&
@@ -81,7 +83,7 @@ export async function judgeFailure(
       return { isKnown: true, explainedBy: id };
   }
   const isProven = powerLoss !== undefined || needs === NO_FAULT || (await trials.isFrequent(match.script));
-  return { isKnown: false, needs, isProven, ...(await neededSettings(failing, match, trials)) };
+  return { isKnown: false, needs, isProven, ...(await neededSettings(failing, match, isProven, trials)) };
 }
 
 function needsNothing({ needs, settings }: KnownCause): boolean {
@@ -130,9 +132,10 @@ async function provePowerLoss(script: Scripted, trials: ScriptTrials): Promise<M
   if (!classesIn(script).includes(POWER_LOSS)) return undefined;
   const killing = withoutClass(script, POWER_LOSS);
   const proofs: Match[] = [];
-  for (const [i, attempt] of trials.attempts.entries()) {
-    if (proofs.length + trials.attempts.length - i < POWER_LOSS_PROOFS) break;
-    if (i > 0) for (const one of [killing, script]) trials.startAhead(one, trials.attempts.slice(i));
+  const order = trials.likeliestFirst;
+  for (const [i, attempt] of order.entries()) {
+    if (proofs.length + order.length - i < POWER_LOSS_PROOFS) break;
+    if (i > 0) for (const one of [killing, script]) trials.startAhead(one, order.slice(i));
     const withKills = await trials.shows(killing, attempt);
     if (i === 0 && withKills) break;
     const withLosses = await trials.shows(script, attempt);
@@ -172,6 +175,7 @@ async function mildestMatch(script: Scripted, trials: ScriptTrials): Promise<Mat
 async function neededSettings(
   { test, cause }: Failing,
   found: Match,
+  isProven: boolean,
   trials: ScriptTrials,
 ): Promise<{ match: Match; settings: string[] }> {
   const drawn = drawnSettings(found.script, test);
@@ -184,7 +188,11 @@ async function neededSettings(
     if (isSame) match = next;
     return Boolean(isSame);
   };
-  if (drawn.length === 0 || (await showsWith([])) || !(await trials.isFrequent(found.script)))
+  if (
+    drawn.length === 0 ||
+    (await showsWith([], isProven ? undefined : 1)) ||
+    !(await trials.isFrequent(found.script))
+  )
     return { match, settings: [] };
   const firstThatShows = async (lists: readonly (readonly string[])[]) => {
     for (const [i, list] of lists.entries()) if (await showsWith(list, FEW_ATTEMPTS)) return i;

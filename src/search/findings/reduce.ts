@@ -1,5 +1,5 @@
 import { type Cause, dependsOnFaults, effectiveFaults } from './causes.ts';
-import { classOf, severityOf, worstClassOf } from './fault-classes.ts';
+import { classOf, type FaultClass, severityOf, worstClassOf } from './fault-classes.ts';
 import type { Reduction } from './finding.ts';
 import { classId } from './finding-id.ts';
 import { FEW_ATTEMPTS, hasSameClass, judgeFailure } from './judge-failure.ts';
@@ -23,7 +23,7 @@ export async function reduce(failing: Failing, known: KnownCauses, runner: Trial
       return { whole, trials: trials.count, ...(explainedBy && { explainedBy, despite }) };
     }
     const isJudged = !runner.isOver();
-    const match = judgement.match && (await withFewerKinds(judgement.match, judgement.needs, trials));
+    const match = judgement.match && (await withFewerKinds(judgement.match, judgement, trials));
     const reduced = match?.cause ?? cause;
     const worst = worstClassOf(effectiveFaults(reduced));
     const needs = severityOf(worst) < severityOf(judgement.needs) ? worst : judgement.needs;
@@ -45,17 +45,22 @@ export async function reduce(failing: Failing, known: KnownCauses, runner: Trial
   }
 }
 
-function withClass(cause: Cause, needs: string, settings: readonly string[]): Cause {
+function withClass(cause: Cause, needs: FaultClass, settings: readonly string[]): Cause {
   if (!dependsOnFaults(cause)) return cause;
   return { ...cause, id: classId(cause.subject, broadKey(cause.symptom), needs, neededNames(settings)) };
 }
 
-/** Tries each kind of the needed class alone, and then does without the other kinds one by one. */
-async function withFewerKinds(found: Match, needs: string, trials: ScriptTrials): Promise<Match> {
+/** Tries each kind of the needed class alone, and then does without the other kinds one by one. Further seeds rarely show a rare symptom. */
+async function withFewerKinds(
+  found: Match,
+  { needs, isProven }: { needs: FaultClass; isProven: boolean },
+  trials: ScriptTrials,
+): Promise<Match> {
   let match = found;
   const remove = async (names: readonly string[], attempts?: number) => {
     const next =
-      names.length > 0 && (await trials.firstShowing(withoutFaults(match.script, names), attempts));
+      names.length > 0 &&
+      (await trials.firstShowing(withoutFaults(match.script, names), isProven ? attempts : 1));
     if (!next || !(await hasSameClass(next, found, trials))) return false;
     match = next;
     return true;

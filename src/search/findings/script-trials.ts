@@ -86,9 +86,14 @@ export class ScriptTrials {
     return this.results.get(key);
   }
 
-  /** The first of `most` attempts that shows the symptom. The attempt that showed it last is the most likely to show it again. */
+  /** The attempt that showed the symptom last is the most likely to show it again. */
+  get likeliestFirst(): number[] {
+    return [...new Set([this.latestAttempt, ...this.attempts])];
+  }
+
+  /** The first of `most` attempts that shows the symptom. */
   async firstShowing(script: Scripted, most = this.attempts.length): Promise<Match | undefined> {
-    const order = [...new Set([this.latestAttempt, ...this.attempts])].slice(0, most);
+    const order = this.likeliestFirst.slice(0, most);
     for (const [i, attempt] of order.entries()) {
       this.startAhead(script, order.slice(i));
       const match = await this.shows(script, attempt);

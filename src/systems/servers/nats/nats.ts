@@ -4,11 +4,14 @@ import { natsDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 import { upstreamBugs } from './upstream-bugs.ts';
 
+/** The integrity checks also show a loss that no read has seen. */
+const LOSSES = ['lost data', 'corrupt-state stream-exists', 'corrupt-state equal-replicas'];
+
 const LAZY_SYNC: Weakness = {
   about:
     'JetStream acknowledges messages before it syncs them, so a power loss can lose recent messages unless sync_interval is always',
   source: 'https://docs.nats.io/nats-concepts/jetstream',
-  anomalies: ['lost data', 'stale data'],
+  anomalies: LOSSES,
   after: ['power loss'],
 };
 
@@ -29,7 +32,7 @@ const UNPROTECTED_WIPES: Weakness = {
   about:
     'before version 2.12, a server with an empty disk may vote for a server that lacks committed messages',
   source: 'https://github.com/nats-io/nats-server/pull/7038',
-  anomalies: ['lost data', 'stale data'],
+  anomalies: LOSSES,
   after: ['replaced disk'],
   fixedIn: '2.12',
 };
