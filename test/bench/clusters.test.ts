@@ -89,9 +89,9 @@ test('nights count only once their bug has struck', () => {
   const rare = {
     bug: 'rare',
     entries: 3,
-    nights: [night(0, 0), night(1, 2), night(1, 1), night(1, 0)],
+    nights: [night(0, 0), night(1, 2), night(1, 1), night(1, 0), night(0, 0)],
     secondNights: [
-      { ...night(2, 1), bug: 'a', struck: 'replay' as const },
+      { ...night(2, 1), bug: 'a', struck: 'needed' as const },
       { ...night(1, 0), bug: 'b' },
     ],
   };
@@ -102,7 +102,8 @@ test('nights count only once their bug has struck', () => {
       .slice(2),
   ).toEqual([
     '| entries per planted bug | 3.00 (3 for 1) |',
-    '| later nights that are green | 50 % (1 of 2) |',
+    '| later nights that are green | 67 % (2 of 3) |',
+    '| later nights that are green despite a failing run | 50 % (1 of 2) |',
     '| nights that are red after a second bug that struck | 100 % (1 of 1) |',
     '| nights that are red although it did not strike | 0 % (0 of 1) |',
     "| findings of the tutorial's campaign | 5 |",

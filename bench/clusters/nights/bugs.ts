@@ -50,10 +50,14 @@ export const BUGS = {
       ),
     ],
   },
-  /** Log entries wait in a buffer of the process. A crash loses them. */
+  /** Some log entries wait in a buffer of the process until the next write. A crash loses them. */
   buffered: {
     edits: [
-      edit('append', 'while ', "if records[0][0] == 'e' and len(self.unwritten) < 400: return\n        $&"),
+      edit(
+        'append',
+        'while ',
+        "if records[0][0] == 'e' and int(records[0].split()[2]) % 8 == 7: return\n        $&",
+      ),
     ],
   },
   /** The journal is never synced. Only a power loss loses writes. */
@@ -72,7 +76,7 @@ export const BUGS = {
   },
   /** Recovery drops the last record of a journal with a certain length. A crash then loses a write. */
   'rare-trim': {
-    edits: [edit('recover', 'return records', 'return records[:-1] if len(records) % 64 == 63 else records')],
+    edits: [edit('recover', 'return records', 'return records[:-1] if len(records) % 16 == 15 else records')],
     isRare: true,
   },
   /** A transaction misses the previous transaction's changes to keys that it only reads. That breaks isolation without any fault. */

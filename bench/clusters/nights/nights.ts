@@ -71,13 +71,15 @@ function measurePairs(job: NightlyJob, { first, seconds, subject }: Pairs, budge
     const number = nights.length + Object.keys(BUGS).indexOf(bug);
     plant(first, bug);
     const night = job.run(bug, number, budgetFor(bug), ['--known', KNOWN]);
-    plant(first);
     const failures = job.failuresOf(bug);
-    if (failures.some((run) => run !== undefined && job.passes(bug, run)))
-      return { ...night, bug, struck: 'replay' };
-    if (!failures.includes(undefined)) return { ...night, bug };
-    // The store may omit a failure that the campaign takes for a repeat, and a hidden bug looks just like that.
+    const stored = failures.filter((run) => run !== undefined);
+    plant(first);
+    if (stored.some((run) => job.replay(bug, run) === true)) return { ...night, bug, struck: 'needed' };
+    // Both bugs may have struck in one run.
     plant(bug);
+    if (stored.some((run) => job.replay(bug, run) === false)) return { ...night, bug, struck: 'sufficient' };
+    if (stored.length === failures.length) return { ...night, bug };
+    // The store may omit a failure that the campaign takes for a repeat, and a hidden bug looks just like that.
     const alone = job.run(`${bug}-alone`, number, budgetFor(bug), []);
     return { ...night, bug, ...(alone.failures > 0 && { struck: 'alone' }) };
   });
@@ -137,9 +139,9 @@ class NightlyJob {
       .map(({ run }) => (run !== undefined && existsSync(join(store, 'runs', run)) ? run : undefined));
   }
 
-  /** Whether a stored run passes on the installed server. */
-  passes(name: string, run: string): boolean {
-    return rerun(this.checkout, this.server, join(this.directory, name), run) === true;
+  /** The validity of a stored run on the installed server. */
+  replay(name: string, run: string): unknown {
+    return rerun(this.checkout, this.server, join(this.directory, name), run);
   }
 
   entries(): number {

@@ -10,11 +10,8 @@ export interface Night {
 
 export interface SecondNight extends Night {
   readonly bug: string;
-  /**
-   * The evidence that the second bug struck. `replay`: a failing run passes without it. `alone`: not all failing runs were stored,
-   * and the same campaign fails with only the second bug.
-   */
-  readonly struck?: 'replay' | 'alone';
+  /** The evidence that the second bug struck. */
+  readonly struck?: keyof typeof EVIDENCE;
 }
 
 /** The nights of one first bug. */
@@ -33,7 +30,11 @@ export interface Column {
   readonly tutorial: readonly number[];
 }
 
-const EVIDENCE = { replay: 'struck', alone: 'struck in a campaign of its own', none: 'did not strike' };
+const EVIDENCE = {
+  needed: 'a failing run passes without it',
+  sufficient: 'a failing run also fails with it alone',
+  alone: 'the same campaign fails with it alone',
+};
 
 const isRed = ({ newFindings }: Night): boolean => newFindings > 0;
 
@@ -43,7 +44,10 @@ export function describeNights({ bug, nights, entries, secondNights }: Nights): 
   return [
     `${bug}: entries: ${entries}`,
     ...nights.map((night, i) => `night ${i + 1}: ${counts(night)}`),
-    ...secondNights.map((night) => `+${night.bug}: ${counts(night)}; ${EVIDENCE[night.struck ?? 'none']}`),
+    ...secondNights.map(
+      (night) =>
+        `+${night.bug}: ${counts(night)}; ${night.struck ? EVIDENCE[night.struck] : 'it did not strike'}`,
+    ),
   ].join('\n    ');
 }
 
@@ -67,11 +71,16 @@ function measuresOf({ jobs, tutorial }: Column): Record<string, string> {
     nights.slice(nights.findIndex(({ failures }) => failures > 0) + 1),
   );
   const second = jobs.flatMap(({ secondNights }) => secondNights);
+  const greenShare = (nights: readonly Night[]) =>
+    share(nights.filter((night) => !isRed(night)).length, nights.length);
   const redShare = (nights: readonly Night[]) => share(nights.filter(isRed).length, nights.length);
   return {
     'entries per planted bug':
       found.length === 0 ? '-' : `${(entries / found.length).toFixed(2)} (${entries} for ${found.length})`,
-    'later nights that are green': share(later.filter((night) => !isRed(night)).length, later.length),
+    'later nights that are green': greenShare(later),
+    'later nights that are green despite a failing run': greenShare(
+      later.filter(({ failures }) => failures > 0),
+    ),
     'nights that are red after a second bug that struck': redShare(second.filter(({ struck }) => struck)),
     'nights that are red although it did not strike': redShare(second.filter(({ struck }) => !struck)),
     "findings of the tutorial's campaign": tutorial.join(', ') || '-',
