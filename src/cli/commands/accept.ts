@@ -2,6 +2,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { counted } from '../../core/text/counts.ts';
 import type { Finding } from '../../search/findings/finding.ts';
+import { isSpecific } from '../../search/findings/symptoms.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { Store } from '../../store/store.ts';
@@ -31,10 +32,18 @@ export function accept(ids: readonly string[], flags: AcceptFlags, terminal: Ter
     const note = changed.includes(finding) ? '' : ' (already listed)';
     terminal.out(`  ${finding.id}  ${findingName(finding, terminal.width / 2)}${note}`);
   }
+  for (const { id } of changed.filter(isUnreduced))
+    terminal.err(
+      `${id} was not reduced, so it covers only failures with the same worst fault, under any settings`,
+    );
   terminal.out(
     `accepted ${counted(changed.length, 'finding')} in ${file}; campaigns use it with --known ${quoted(file)}`,
   );
   return EXIT.valid;
+}
+
+function isUnreduced({ valid, symptom, kinds, faultClass, needs }: Finding): boolean {
+  return valid === false && needs.length > 0 && faultClass === undefined && !isSpecific(symptom, kinds[0]!);
 }
 
 type Chosen = Pick<CampaignState, 'record'> & { readonly findings: readonly Finding[] };

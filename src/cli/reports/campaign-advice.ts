@@ -44,15 +44,20 @@ export function verdictAndAdvice(
   }
   const shortfall = isStopped || isBroken ? undefined : shortfallOf(run);
   if (failing.length > 0) {
-    const count = countEntries(failing);
+    const fresh = failing.filter(({ status }) => status === 'new');
+    const [count, documented] = [countEntries(fresh), failing.length - fresh.length];
+    const weaknesses = counted(documented, 'documented weakness');
+    if (count === 0)
+      return `${paint.red.bold(`✗ ${weaknesses}.`)} Documented weaknesses do not fail a campaign with --known.`;
+    const besides = documented > 0 ? `, besides ${weaknesses}` : '';
     const mayRepeat =
       count > 1 &&
-      failing.some(({ valid, isReduced, needs }) => valid === false && !isReduced && needs.length > 0);
+      fresh.some(({ valid, isReduced, needs }) => valid === false && !isReduced && needs.length > 0);
     const them = count > 1 ? 'them' : 'it';
     const isUndecided = code === EXIT.unknown || failing.every(({ valid }) => valid === 'unknown');
     const verdict = isUndecided
       ? `${paint.yellow(`? ${counted(count, noun)} without a verdict.`)} Replay ${them} to see why.`
-      : `${paint.red.bold(`✗ ${counted(count, noun)}.`)} Replay and fix ${them}, then run the campaign again.`;
+      : `${paint.red.bold(`✗ ${counted(count, noun)}${besides}.`)} Replay and fix ${them}, then run the campaign again.`;
     return [
       verdict,
       ...(mayRepeat ? ['Findings without `needs` may be one bug.'] : []),

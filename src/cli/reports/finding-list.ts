@@ -215,7 +215,7 @@ export function findingList(report: FindingReport, style: Style): string {
   ];
   const totals = [
     `findings${versions.length > 0 ? ` in ${printable(versions.join(', '))}` : ''}: ${counts.join(', ')}`,
-    ...(report.accept && withStatus('new').some(isCertain)
+    ...(report.accept && findings.some((one) => isCertain(one) && isFailing(one, hasKnown))
       ? [paint.dim(wrap(`To fail only on other findings: ${report.accept}`, width, '  '))]
       : []),
     ...(known.some(({ faultClass }) => faultClass)

@@ -26,8 +26,13 @@ export interface ProcessDeployment extends StopRules {
    * them.
    */
   readonly npm?: readonly NpmPackage[];
-  /** The supported numbers of nodes. */
-  readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
+  /** The supported numbers of nodes. A general campaign uses at most `maxDrawn` of them; default: `max`. */
+  readonly nodes: {
+    readonly default: number;
+    readonly min: number;
+    readonly max: number;
+    readonly maxDrawn?: number;
+  };
   /** The kinds of node, in start order. They determine `nodes`, which a module then omits. Default: one group of equal nodes. */
   readonly roles?: Roles;
   /** Overrides the global defaults for this system. */

@@ -19,7 +19,7 @@ export interface KnownCause {
 }
 
 /** Earlier releases gave each of these its own ID. */
-const OUTAGE_KEYS = ['never-recovered', 'never-caught-up', 'unresponsive'];
+const OUTAGE_KEYS = ['never-recovered', 'never-caught-up', 'unresponsive', 'no-progress'];
 
 /** After this many inconclusive reductions with one result, more of them are unlikely to find a milder cause. */
 const MAX_INCONCLUSIVE = 3;

@@ -1,4 +1,5 @@
 import { UPGRADES } from '../../../nemeses/maintenance-upgrades.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
 import { REPAIRS } from '../../core/faults/repair.ts';
 import type { NemesisSpec } from '../../core/spec/nemesis-text.ts';
 import type { Script, ScriptedFault } from '../../core/spec/script.ts';
@@ -10,11 +11,16 @@ import { faultName, POWER_LOSS } from './fault-names.ts';
 export type Scripted = TestSpec & { readonly script: Script };
 
 const UPGRADE: FaultClass = 'upgrade';
+const DISK_ERROR: FaultClass = 'disk error';
 
-/** The script without a class of faults. A power loss becomes a kill and a kill becomes a pause, so that the schedule changes little. */
+/**
+ * The script without a class of faults. A power loss or a disk error becomes a kill and a kill becomes a pause, so that the schedule
+ * changes little.
+ */
 export function withoutClass(spec: Scripted, faultClass: FaultClass): Scripted {
   if (faultClass === UPGRADE) return withCurrentRelease(spec);
   if (faultClass === POWER_LOSS) return withReplacedFaults(spec, { 'disk/lose-unsynced': 'process/kill' });
+  if (faultClass === DISK_ERROR && !spec.written) return withKillsForDiskErrors(spec);
   const milder =
     faultClass === CRASH
       ? withReplacedFaults(withoutClass(spec, POWER_LOSS), {
@@ -31,6 +37,36 @@ export function withoutClass(spec: Scripted, faultClass: FaultClass): Scripted {
 /** The script without these classes. The worst go first, because they turn into milder faults. */
 export function withoutClasses(spec: Scripted, classes: readonly FaultClass[]): Scripted {
   return classes.toSorted((a, b) => severityOf(b) - severityOf(a)).reduce(withoutClass, spec);
+}
+
+/** A server often stops on a disk error, and so loses what a kill would lose. */
+function withKillsForDiskErrors(spec: Scripted): Scripted {
+  const failing = new Set<string>();
+  const faults = spec.script.faults.flatMap((fault): ScriptedFault[] => {
+    if (fault.kind === 'disk/eio' || fault.kind === 'disk/enospc') {
+      failing.add(fault.node);
+      return [replaced(fault, 'process/kill')];
+    }
+    return fault.kind === 'disk/heal' && failing.delete(fault.node)
+      ? [fault, replaced(fault, 'process/start')]
+      : [fault];
+  });
+  return { ...spec, script: { ...spec.script, faults } };
+}
+
+/** Cuts a node off instead of killing it. Unlike a pause, this loses its messages, as a kill does. */
+export function withIsolationsForKills(spec: Scripted, nodes: readonly NodeId[]): Scripted {
+  const faults = spec.script.faults.map((fault): ScriptedFault => {
+    if (fault.kind !== 'process/kill' && fault.kind !== 'process/start') return fault;
+    const others = nodes.filter((node) => node !== fault.node);
+    const grudge = Object.fromEntries(
+      nodes.map((node) => [node, node === fault.node ? others : [fault.node]]),
+    );
+    return fault.kind === 'process/kill'
+      ? replaced(fault, 'network/cut', { grudge, mode: 'drop' })
+      : replaced(fault, 'network/heal', { grudge });
+  });
+  return withoutClass({ ...spec, script: { ...spec.script, faults } }, CRASH);
 }
 
 export function classesIn(spec: Scripted): FaultClass[] {
@@ -70,12 +106,20 @@ export function withoutFaults(spec: Scripted, names: readonly string[]): Scripte
 
 /** Replaces fault kinds with milder ones, on the same nodes and at the same moments. */
 function withReplacedFaults(spec: Scripted, kinds: Readonly<Record<string, string>>): Scripted {
-  const faults = spec.script.faults.map((fault) => {
-    if (!Object.hasOwn(kinds, fault.kind) || !('node' in fault)) return fault;
-    const { at, node, on, site, nth, within, optional, after } = fault;
-    return JSON.parse(
-      JSON.stringify({ at, kind: kinds[fault.kind], node, on, site, nth, within, optional, after }),
-    ) as ScriptedFault;
-  });
+  const faults = spec.script.faults.map((fault) =>
+    Object.hasOwn(kinds, fault.kind) && 'node' in fault ? replaced(fault, kinds[fault.kind]!) : fault,
+  );
   return { ...spec, script: { ...spec.script, faults } };
+}
+
+/** Another fault at the same moment. It has these fields, or else strikes the same node. */
+function replaced(
+  fault: ScriptedFault & { readonly node: NodeId },
+  kind: string,
+  fields: object = { node: fault.node },
+): ScriptedFault {
+  const { at, on, site, nth, within, optional, after } = fault;
+  return JSON.parse(
+    JSON.stringify({ at, kind, ...fields, on, site, nth, within, optional, after }),
+  ) as ScriptedFault;
 }

@@ -10,7 +10,7 @@ import type { Cause } from './causes.ts';
 import type { Reduction } from './finding.ts';
 import type { Findings } from './findings.ts';
 import { reduce } from './reduce.ts';
-import { type ReductionQueue, SHARE, type Waiting } from './reduction-queue.ts';
+import type { ReductionQueue, Waiting } from './reduction-queue.ts';
 import { shrinkFinding } from './shrink-finding.ts';
 
 /** The campaign in which a reduction runs. */
@@ -83,7 +83,7 @@ export async function performReduction(
   if (isStopped() && (result.cause === undefined || !context.isOverdue())) return undefined;
   if (result.cause === undefined) return { of, ...result, took };
 
-  const isOutOfTime = () => isStopped() || context.isOverdue() || (!isFinal && queue.exceeds(SHARE.usual));
+  const isOutOfTime = () => isStopped() || context.isOverdue() || (!isFinal && queue.exceeds('usual'));
   const isShrinkable = reduced.whole !== whole && !isOver && isNew({ of, ...result }, findings);
   const small = isShrinkable
     ? await shrinkFinding(failing, { cause: result.cause, whole: reduced.whole }, perform, isOutOfTime)

@@ -2,10 +2,11 @@ import { type Cause, dependsOnFaults, effectiveFaults } from './causes.ts';
 import { classOf, type FaultClass, severityOf, worstClassOf } from './fault-classes.ts';
 import type { Reduction } from './finding.ts';
 import { classId } from './finding-id.ts';
-import { FEW_ATTEMPTS, hasSameClass, judgeFailure } from './judge-failure.ts';
+import { judgeFailure } from './judge-failure.ts';
 import { type KnownCauses, neededNames } from './known-causes.ts';
 import { faultNamesIn, withoutFaults } from './milder-faults.ts';
-import { type Failing, type Match, ScriptTrials, type TrialRunner } from './script-trials.ts';
+import { hasSameClass } from './needed-class.ts';
+import { type Failing, FEW_ATTEMPTS, type Match, ScriptTrials, type TrialRunner } from './script-trials.ts';
 import { broadKey } from './symptoms.ts';
 
 /** A failure that no known cause explains has a `cause`, and `whole` is the smallest run with that cause. */
@@ -22,20 +23,19 @@ export async function reduce(failing: Failing, known: KnownCauses, runner: Trial
       const despite = worstClassOf(effectiveFaults(cause));
       return { whole, trials: trials.count, ...(explainedBy && { explainedBy, despite }) };
     }
-    const isJudged = !runner.isOver();
     const match = judgement.match && (await withFewerKinds(judgement.match, judgement, trials));
     const reduced = match?.cause ?? cause;
     const worst = worstClassOf(effectiveFaults(reduced));
     const needs = severityOf(worst) < severityOf(judgement.needs) ? worst : judgement.needs;
     const settings = [
-      ...(isJudged ? judgement.settings : []),
+      ...judgement.settings,
       ...(match?.script.upgradeFrom === undefined ? [] : ['the previous release']),
     ];
     return {
       whole: match?.whole ?? whole,
       trials: trials.count,
       cause: withClass(reduced, needs, settings),
-      ...(isJudged && { needs }),
+      ...(judgement.hasClass && { needs }),
       settings,
       ...(runner.isOver() && { isUnfinished: true }),
       ...(!judgement.isProven && { isInconclusive: true }),

@@ -10,10 +10,10 @@ import { isSlow } from './script-trials.ts';
 import { broadKey, explainingKeys, LOSS } from './symptoms.ts';
 
 /** The shares of a campaign's time on its threads for all reductions, and for those that decide which findings there are. */
-export const SHARE = { usual: 0.15, urgent: 0.35 };
+const SHARE = { usual: 0.15, urgent: 0.35 };
 
-/** Even a short campaign may finish reductions and shrink runs for this long in all, in ms. */
-const MIN_TIME = 20_000;
+/** Even a short campaign may spend this long on reductions, in ms. */
+const MIN_TIME = { usual: 20_000, urgent: 45_000 };
 
 /** After its last run, a campaign may make this many trials per run, and these further trials. */
 const FINAL_TRIALS = { perRun: 1 / 3, simulated: 400, traced: 60 };
@@ -130,12 +130,14 @@ export class ReductionQueue {
   isOutOfTime(cause: Cause): boolean {
     if (this.findings.known.accepted(cause).length > 0 || cause.documented) return false;
     const { limit, elapsed } = this.budget;
-    return this.exceeds(SHARE[dependsOnFaults(cause) ? 'urgent' : 'usual'] * (limit / elapsed()));
+    return this.exceeds(dependsOnFaults(cause) ? 'urgent' : 'usual', limit / elapsed());
   }
 
-  /** Whether reductions have taken more than this share of the time so far. */
-  exceeds(share: number): boolean {
-    return this.spent > Math.max(MIN_TIME, share * (this.budget.runTime() + this.spent));
+  /** Whether reductions have taken more than their share of this multiple of the time so far. */
+  exceeds(share: keyof typeof SHARE, multiple = 1): boolean {
+    return (
+      this.spent > Math.max(MIN_TIME[share], SHARE[share] * multiple * (this.budget.runTime() + this.spent))
+    );
   }
 
   /** Undefined if a failure needs no replay. */

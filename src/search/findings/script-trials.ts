@@ -1,8 +1,10 @@
 import type { History } from '../../../histories/history.ts';
-import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import { nodesOf, type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { scriptOf } from '../../run/perform/script-of.ts';
 import { registry } from '../../run/registry.ts';
+import { registryWith } from '../../run/user-files/registry-with.ts';
 import type { WholeRun } from '../campaign/chunk.ts';
 import { endedAt, STEADY_MARGIN, startOf } from '../shrink/less-time.ts';
 import { derivedSeeds } from '../shrink/reducer.ts';
@@ -19,6 +21,9 @@ const SEEDS = { simulated: 8, traced: 4 };
 
 /** A symptom that shows under this many of those seeds rarely misses all of them by chance. */
 const FREQUENT = { simulated: 4, traced: 3 };
+
+/** The number of attempts for a variation that is unlikely to fail, or that is one of many. */
+export const FEW_ATTEMPTS = 2;
 
 /** A failing run to judge. */
 export interface Failing {
@@ -46,6 +51,8 @@ export interface Match {
   readonly attempt: number;
   readonly cause: Cause;
   readonly whole: WholeRun;
+  /** The number of anomalies with the symptom, such as lost writes. */
+  readonly anomalies: number;
 }
 
 /**
@@ -75,13 +82,27 @@ export class ScriptTrials {
     return isSlow(this.failing.whole) ? 'traced' : 'simulated';
   }
 
+  /** Whether the time has run out, so that trials only seem to pass. */
+  get isOver(): boolean {
+    return this.runner.isOver();
+  }
+
+  /** The nodes of the run. The hosts of a function test do not count. */
+  async nodes(): Promise<NodeId[]> {
+    const { spec } = this.failing.whole.outcome;
+    return spec.written ? [] : nodesOf(resolveSpec(spec, await registryWith(spec)));
+  }
+
   async shows(script: Scripted, attempt: number): Promise<Match | undefined> {
     const { key, run } = this.start(script, attempt);
     if (!this.results.has(key)) {
       this.count++;
       const whole = await run;
       const cause = whole && this.matchIn(whole);
-      this.results.set(key, cause && { script, attempt, cause, whole: whole! });
+      this.results.set(
+        key,
+        cause && { script, attempt, cause, whole: whole!, anomalies: anomalyCount(whole!, cause) },
+      );
     }
     return this.results.get(key);
   }
@@ -175,6 +196,14 @@ export function isSlow({ outcome: { spec, platform } }: WholeRun): boolean {
 function mayInventViolations(test: ResolvedSpec): boolean {
   if (test.kind !== 'system' || test.workload.rebinding !== undefined) return false;
   return !Object.values(registry.workloads).includes(test.workload);
+}
+
+/** A verdict lists only the first anomalies of each kind, but counts all. */
+function anomalyCount({ outcome }: WholeRun, { symptom }: Cause): number {
+  const { anomalies } = symptomsOf(outcome).find(({ key }) => key === symptom)!;
+  const kinds = [...new Set(anomalies.map(({ kind }) => kind))];
+  const counts = outcome.verdicts.flatMap(({ counts: all }) => kinds.map((kind) => all?.[kind] ?? 0));
+  return Math.max(anomalies.length, ...counts);
 }
 
 function asScript({ whole, cause }: Failing): Scripted {

@@ -66,13 +66,13 @@ const SPECIFIC_KINDS =
 const LOST_MESSAGES = /^(inconsistent-offsets|never-delivered)\b/;
 
 /** The keys of symptoms that lost data can cause, but that other bugs cause too. */
-const SIGNS_OF_LOSS = /^(stale data|diverged|nonmonotonic-send|poll-skip)\b/;
+const SIGNS_OF_LOSS = /^(stale data|diverged|failed-write-read|nonmonotonic-send|poll-skip)\b/;
 
 const MAX_MESSAGE_LENGTH = 200;
 
 /** The symptom by which findings are grouped. All outages are one symptom, and so is all lost data. */
 export function broadKey(key: string): string {
-  return LOST_MESSAGES.test(key) ? LOSS : /^(never-|unresponsive)/.test(key) ? OUTAGE : key;
+  return LOST_MESSAGES.test(key) ? LOSS : /^(never-|unresponsive|no-progress)/.test(key) ? OUTAGE : key;
 }
 
 /** The broad keys of the findings that can explain a symptom, the most severe first. */

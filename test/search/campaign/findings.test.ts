@@ -524,7 +524,7 @@ describe('the list of findings', () => {
     const lostStream = [{ kind: 'corrupt-state', subtype: 'stream-exists', message: error, error }];
     const findings = findingsOf([
       causes([KILL], lostStream, testOf('nats')),
-      causes([POWER_LOSS], lostStream, testOf('nats', { reads: 'confirmed' })),
+      causes([EIO], lostStream, testOf('nats', { reads: 'confirmed' })),
     ]);
     expect(statuses(findings)).toEqual(['new corrupt-state 1', 'new corrupt-state 1']);
     const text = listOf(findings).replace(/\s+/g, ' ');

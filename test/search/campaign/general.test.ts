@@ -18,6 +18,7 @@ import { noCounts } from '../../../src/search/campaign/native/protocol.ts';
 import { withAllKinds } from '../../../src/search/campaign/run-report.ts';
 import { Scheduler } from '../../../src/search/campaign/scheduler.ts';
 import { subjectOf } from '../../../src/search/findings/causes.ts';
+import { compatibleServer } from '../../../src/systems/servers/compatible/compatible-server.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 import { hitsOf, UNGUIDED } from './fake-executor.ts';
 
@@ -127,6 +128,19 @@ test('replication gets half of even a short campaign, and native runs a tenth of
   const { native, runs } = scheduled(100).tally.time;
   expect(native / runs).toBeCloseTo(1 / 10, 1);
   expect(scheduled(100, 'no namespaces').tally.time.native).toBeLessThan(native);
+});
+
+test.each([
+  [() => [], [1]],
+  [(_: unknown, _nodes: unknown) => [], [1, 3, 5]],
+])('a compatible server runs as a cluster only if its nodes can know of each other', (processes, sizes) => {
+  const mine = compatibleServer({ name: 'mine', protocol: 'redis', deploy: () => ({ processes }) });
+  const { cells } = generalCampaign(
+    { ...registry, systems: { mine } },
+    { system: 'mine', parameters: {}, workloads: ['set'], seeds: endless(1) },
+  );
+  const nodes = Array.from({ length: 80 }, (_, seed) => cells[0]!.draw!(seed).spec.nodes);
+  expect([...new Set(nodes)].sort()).toEqual(sizes);
 });
 
 test('an operation that needs peers is drawn only for clusters', () => {

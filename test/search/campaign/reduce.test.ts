@@ -11,12 +11,12 @@ import { historyOf } from '../../../src/search/shrink/trial-runs.ts';
 
 const ETCD = resolveSpec({ system: 'etcd', seed: 1 }, registry);
 const FAULTS = {
-  cut: { kind: 'network/cut', grudge: { n1: ['n2'] } },
+  cut: { kind: 'network/cut', grudge: { n1: ['n2'] }, mode: 'drop' },
   pause: { kind: 'process/pause', node: 'n1' },
   slow: { kind: 'disk/slow', node: 'n1', fsync: 1 },
   kill: { kind: 'process/kill', node: 'n2' },
-  power: { kind: 'disk/lose-unsynced', node: 'n3' },
-  eio: { kind: 'disk/eio', node: 'n1' },
+  power: { kind: 'disk/lose-unsynced', node: 'n3', fate: 'lost' },
+  eio: { kind: 'disk/eio', node: 'n1', probability: 1 },
 };
 type Name = keyof typeof FAULTS;
 
@@ -28,21 +28,24 @@ interface Trial {
 }
 
 /** A run in which the faults of this spec precede a lost write. */
-function failingRun(spec: TestSpec): WholeRun {
+function failingRun(spec: TestSpec, lost = 1): WholeRun {
   const history = spec
     .script!.faults.flatMap(({ at, kind, ...value }) =>
       ['invoke', 'info'].map(
-        (type) => `${JSON.stringify({ time: at, process: 'nemesis', type, f: kind, value })}\n`,
+        (type) =>
+          `${JSON.stringify({ time: at, process: 'nemesis', type, f: kind, value: type === 'info' ? { ...value, lost: [{ file: 'wal' }] } : value })}\n`,
       ),
     )
     .join('');
-  const verdicts = [{ checker: 'any', valid: false, anomalies: [{ kind: 'lost', message: '', ops: [] }] }];
+  const verdicts = [
+    { checker: 'any', valid: false, counts: { lost }, anomalies: [{ kind: 'lost', message: '', ops: [] }] },
+  ];
   return { outcome: { spec, verdicts, beyond: [] }, history } as unknown as WholeRun;
 }
 
 function reduced(
   names: Name[],
-  fails: (trial: Trial) => boolean,
+  fails: (trial: Trial) => boolean | number,
   { known = [] as string[], knownSettings = [] as string[], settings = '', width = 1, test = ETCD } = {},
 ) {
   const faults = names.map((name, i) => ({ at: i + 1, ...FAULTS[name] }));
@@ -54,13 +57,14 @@ function reduced(
   } as TestSpec);
   const [cause] = causesOf(test, whole.outcome, historyOf(whole));
   const perform = async (spec: TestSpec) => {
-    const { faults: present, steady } = spec.script!;
+    const { faults: present, steady } = resolveSpec(spec, registry).spec.script!;
     const trial: Trial = {
       has: (...wanted) => wanted.some((name) => present.some(({ kind }) => kind === FAULTS[name].kind)),
       attempt: steady ? Number(String(spec.seed).split('/')[1] ?? 0) + 1 : 0,
       settings: String(spec.systemParameters.settings ?? ''),
     };
-    return fails(trial) ? failingRun(spec) : undefined;
+    const count = Number(fails(trial));
+    return count > 0 ? failingRun(spec, count) : undefined;
   };
   const entries = known.map((needs) => ({
     id: classId('etcd', 'lost data', needs, knownSettings),
@@ -91,7 +95,7 @@ test.each<[string, string[], (trial: Trial) => boolean]>([
 );
 
 test('one replay shows that a failure is known', async () => {
-  const result = await reduced(ALL, ({ has }) => has('cut'), { known: ['delay'] });
+  const result = await reduced(['cut', 'kill', 'eio'], ({ has }) => has('cut'), { known: ['delay'] });
   expect([result.cause, result.trials]).toEqual([undefined, 1]);
 });
 
@@ -100,16 +104,25 @@ test('a failure that persists without the known class is new', async () => {
   expect(await reduced(ALL, bugs, { known: ['delay'] })).toMatchObject({ needs: 'disk error' });
 });
 
+test.each<[Name, string, Name]>([
+  ['eio', 'crash', 'kill'],
+  ['kill', 'delay', 'cut'],
+])('a failure after %s is the known %s if %s shows it too', async (fault, known, milder) => {
+  const { explainedBy } = await reduced([fault], ({ has }) => has(fault, milder), { known: [known] });
+  expect(explainedBy).toBe(classId('etcd', 'lost data', known));
+});
+
 test('a failure after kills is known if pauses show it too', async () => {
   const result = await reduced(
     ['kill'],
-    ({ has, attempt }) => has('kill') || (has('pause') && attempt === 3),
+    ({ has, attempt }) => (has('kill') && attempt < 2) || (has('pause') && attempt === 3),
     { known: ['delay'] },
   );
   expect(result).toMatchObject({ explainedBy: classId('etcd', 'lost data', 'delay'), despite: 'crash' });
 });
 
-test.each<[string, string | undefined, (trial: Trial) => boolean]>([
+test.each<[string, string | undefined, (trial: Trial) => boolean | number]>([
+  ['is far larger with power losses', 'power loss', ({ has }) => (has('power') ? 40 : has('kill') && 2)],
   ['fails with any kill', undefined, ({ has }) => has('kill', 'power')],
   ['depends on the schedule', undefined, ({ has, attempt }) => has(attempt % 2 === 0 ? 'power' : 'kill')],
   ['needs a power loss', 'power loss', ({ has }) => has('power')],
@@ -120,6 +133,11 @@ test.each<[string, string | undefined, (trial: Trial) => boolean]>([
   ],
 ])('with a known crash, a loss that %s has the new class %s', async (_, needs, bug) => {
   expect((await reduced(['power'], bug, { known: ['crash'] })).needs).toBe(needs);
+});
+
+test('a known delay bug that some seeds show does not hide a bug that every kill shows', async () => {
+  const bugs = ({ has, attempt }: Trial) => has('kill') || (has('pause') && attempt === 3);
+  expect((await reduced(['kill'], bugs, { known: ['delay'] })).needs).toBe('crash');
 });
 
 test('a failure that only its own schedule shows is inconclusive', async () => {

@@ -58,7 +58,15 @@ export function deployed(cell: SystemTest): Subject {
     bugs: new Set<string>(),
     parameters: cell.systemParameters,
   };
-  return { cell, deployment: deploy(cell.system, options).deployment as ProcessDeployment };
+  return { cell, deployment: asDrawn(deploy(cell.system, options).deployment as ProcessDeployment) };
+}
+
+/** The deployment with only the cluster sizes that a campaign may draw. */
+export function asDrawn(deployment: ProcessDeployment): ProcessDeployment {
+  const { nodes } = deployment;
+  return nodes.maxDrawn === undefined
+    ? deployment
+    : { ...deployment, nodes: { ...nodes, max: nodes.maxDrawn } };
 }
 
 /** Whether replicas may differ for a while, as the system's guarantees allow. */

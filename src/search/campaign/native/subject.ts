@@ -7,6 +7,7 @@ import type { DeployOptions } from '../../../core/world/system.ts';
 import { requireReferenceVersion } from '../../../run/worlds/reference-node.ts';
 import { requirePrograms } from '../../../worlds/local/programs/missing.ts';
 import { commandsWith, type FindCommand } from '../../../worlds/local/programs/required.ts';
+import { asDrawn } from '../general/cluster.ts';
 
 /** The number of runs that overlap, because servers spend much of their start and shutdown waiting. */
 const LANES = 4;
@@ -80,6 +81,6 @@ export class Subject {
       parameters: systemParameters,
       isNative: true,
     };
-    return { options, deployment: deploy(system, options).deployment as ProcessDeployment };
+    return { options, deployment: asDrawn(deploy(system, options).deployment as ProcessDeployment) };
   }
 }

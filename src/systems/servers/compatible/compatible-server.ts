@@ -68,8 +68,11 @@ export function compatibleServer({ protocol: name, login, deploy, ...overrides }
       const primary = (node: NodeLocation, nodes: readonly NodeLocation[]) =>
         leaderOf(userDeployment, node, nodes);
       const { createSchema, ...client } = protocol.deploy(options, { login, primary });
+      // Servers that are not told of each other form no cluster, and would seem to lose each other's writes.
+      const { leads, bootstrap, processes } = userDeployment;
+      const isStandalone = (leads ?? bootstrap) === undefined && processes?.length < 2;
       return {
-        nodes: { default: 1, min: 1, max: 9 },
+        nodes: { default: 1, min: 1, max: 9, ...(isStandalone && { maxDrawn: 1 }) },
         startsWithin: 60 * SECOND,
         keepsSetUp: true,
         ...client,
