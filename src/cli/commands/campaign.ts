@@ -107,7 +107,10 @@ export async function campaign(
   const isOutOfTime = run.elapsed >= run.limit;
   const mayWritePages = !isInterrupted && ending !== 'store';
   if (mayWritePages && !isOutOfTime) await writePages({ isQuiet: true, json: flags.json });
-  const findings = findingReport(run, store, terminal);
+  const findings = {
+    ...findingReport(run, store, terminal),
+    ...(flags.updateKnown && { accept: undefined }),
+  };
   const exitCode = exitCodeOf(run, flags.updateKnown !== undefined);
   if (flags.json) printCampaignJson(run, findings, terminal);
   else {

@@ -80,6 +80,8 @@ function partsOf(value: string): Record<string, string> {
   const login = address === undefined ? (/^[\w.@-]+[: ](\S+)$/.exec(value)?.[1] ?? '') : (password ?? user);
   const tokens = [
     ...[...value.matchAll(SETTING)].map(([, double, single, bare]) => double ?? single ?? bare!),
+    // The passwords in an ACL rule of Redis.
+    ...[...value.matchAll(/(?:^| )>(\S+)/g)].map(([, token]) => token!),
     // The URL of a webhook has its token in the path.
     ...target.split(/[/?&=]/).filter((segment) => segment.length >= 8 && isDistinctive(segment)),
   ];

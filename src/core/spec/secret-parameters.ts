@@ -16,6 +16,8 @@ const PASSWORD =
 /** Names that ordinary settings have too, such as `key=x` or `token=fencing`. */
 const CREDENTIAL =
   /(TOKEN|CREDENTIALS?|(^|_)(KEY|AUTH|AUTHORIZATION|COOKIE|DSN|SALT|LICENSE))$|(^|_)(SECRET|PASSWORD)_(VALUE|HASH|BASE)|KEY_(ID|BASE)$/;
+/** A user of Redis or Valkey with a password, as in `user=app on >secret`. */
+const ACL_RULE = /^\w*USER (.* )?>\S/;
 const SWITCH = /^(on|off|yes|no|true|false|none|[01])?$/i;
 
 type Variables = Readonly<Record<string, string | null>>;
@@ -50,6 +52,7 @@ export function secretMarks(texts: WithParameters): Variables {
     if (SWITCH.test(value) || value.startsWith('<secret:')) return false;
     return (
       PASSWORD.test(name) ||
+      ACL_RULE.test(`${name} ${value}`) ||
       (CREDENTIAL.test(name) && isDistinctive(value) && !/^\.{0,2}\/\S*\.\w+$/.test(value))
     );
   });

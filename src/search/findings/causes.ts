@@ -27,6 +27,7 @@ import {
   ISOLATION,
   isSpecific,
   isStaleKind,
+  LOSS,
   normalized,
   STALENESS,
   type Symptom,
@@ -49,6 +50,8 @@ export interface Cause {
   readonly test?: string | undefined;
   /** See `Symptom.key`. */
   readonly symptom: string;
+  /** The symptom's own key, if it counts as lost data because a power loss has lost writes before it. */
+  readonly key?: string | undefined;
   readonly kind: string;
   readonly summary: string;
   /** The distinct ways in which the symptom appeared. Default: just `kind` and `summary`. */
@@ -79,7 +82,12 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
   const symptoms = symptomsOf(outcome);
   const sourceLine = sourceReader(dirname(outcome.spec.system), Object.keys(outcome.files ?? {}));
   const causeOf = (symptom: Symptom): Cause => {
-    const { key, anomalies } = symptom;
+    const { anomalies } = symptom;
+    // Otherwise one unsynced log would give a finding for each data type of the server.
+    const isLoss =
+      anomalies[0].kind === 'wrong-contents' &&
+      lostFilesBefore(locatingEvents(anomalies[0], history), history).length > 0;
+    const key = isLoss ? LOSS : symptom.key;
     const weaknessOf = (anomaly: Anomaly) =>
       weaknesses.find((weakness) => allows(weakness, key, anomaly, history));
     // A symptom is documented only if all of its anomalies are.
@@ -102,6 +110,7 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
       subject: weakness ? subjectOf(test) : subject,
       ...(isPath(test.spec.system) && { test: pathFrom('.', test.spec.system) }),
       symptom: key,
+      ...(isLoss && { key: symptom.key }),
       kind: variants[0]!.kind,
       summary: variants[0]!.summary,
       variants,
@@ -121,7 +130,7 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
     };
   };
   const causes = symptoms.map(causeOf);
-  const idOf = (key: string) => causes.find(({ symptom }) => symptom === key)!.id;
+  const idOf = (key: string) => causes.find((cause) => ownKeyOf(cause) === key)!.id;
   return symptoms.map(({ follows, restartsAfter }, i) => ({
     ...causes[i]!,
     ...(follows && { follows: idOf(follows) }),
@@ -207,6 +216,11 @@ function variantsOf(symptom: Symptom, anomalies: readonly Anomaly[], sourceLine:
 /** Whether the class of faults that a cause needs is part of its identity. A cause without a summary comes from `causesFromSummary`. */
 export function dependsOnFaults({ symptom, kind, summary }: Cause): boolean {
   return summary !== '' && !isSpecific(symptom, kind);
+}
+
+/** The key of a cause's symptom among the `symptomsOf` its run. */
+export function ownKeyOf({ key, symptom }: Cause): string {
+  return key ?? symptom;
 }
 
 /** Whether another cause of the same run explains this one. */

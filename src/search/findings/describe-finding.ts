@@ -44,7 +44,7 @@ export function describeFinding(id: string, evidence: readonly Evidence[], known
   const all = seen.filter((one) => !isConsequence(one.evidence.cause));
   const entry = evidence[0]!.fastest.valid === 'crashed' ? undefined : known.entry(id);
   const accepted = ({ evidence: { cause } }: Seen) => known.accepted(cause).find((one) => one.id === id);
-  const uncovered = entry === undefined ? [] : untriaged(entry, all, (one) => accepted(one) !== undefined);
+  const uncovered = entry === undefined ? [] : untriaged(entry, all, (one) => accepted(one)?.symptom);
   const counted = uncovered.length > 0 ? uncovered : all;
   const consequences = uncovered.length > 0 ? [] : seen.filter((one) => !all.includes(one));
   const restarts = consequences.filter((one) => one.evidence.cause.restartsAfter !== undefined);
@@ -54,11 +54,12 @@ export function describeFinding(id: string, evidence: readonly Evidence[], known
   const describe = (sightings: readonly Seen[]): Finding => {
     const { documented, ...facts } = factsOf(sightings);
     const isKnown = entry !== undefined && uncovered.length === 0;
-    const faultClass = accepted(sightings[0]!)?.needs ?? facts.faultClass;
+    const { needs: faultClass = facts.faultClass, settings = [] } = accepted(sightings[0]!) ?? {};
     const kinds = [...counted, ...consequences].map(({ variant }) => variant.kind).sort();
     return {
       id,
       status: isKnown ? 'known' : documented !== undefined ? 'documented' : 'new',
+      ...(settings.length > 0 && { settings }),
       ...facts,
       ...(faultClass && { faultClass }),
       kinds: [...new Set([...facts.kinds, ...kinds])],

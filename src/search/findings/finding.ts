@@ -63,7 +63,7 @@ export interface Finding {
   readonly needs: readonly string[];
   /** The class of faults that is part of its identity, once a reduction or the known-findings file has established it. */
   readonly faultClass?: FaultClass | undefined;
-  /** The drawn settings among `needs`. */
+  /** The drawn settings among `needs`. Without a reduction, the names in its entry. */
   readonly settings?: readonly string[] | undefined;
   /** The patterns of the files that lost unsynced changes in the reduced run. */
   readonly files?: readonly string[] | undefined;

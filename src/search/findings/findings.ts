@@ -7,7 +7,7 @@ import type { Finding, Reduction } from './finding.ts';
 import { classId, findingId } from './finding-id.ts';
 import { hasSettings, KnownCauses } from './known-causes.ts';
 import type { KnownFinding } from './known-findings.ts';
-import { broadKey, explainingKeys, ISOLATION, normalized } from './symptoms.ts';
+import { broadKey, coveringKeys, ISOLATION, normalized } from './symptoms.ts';
 
 /** The runs that share a case and its traits. */
 interface Group {
@@ -148,11 +148,9 @@ export class Findings {
     );
   }
 
-  /** Whether a run has shown this symptom, or one that can explain it. */
+  /** Whether a run has shown this symptom, or one that covers it. */
   hasSymptomOf(cause: Cause): boolean {
-    return explainingKeys(cause.symptom).some((symptom) =>
-      this.symptoms.has(symptomOf({ ...cause, symptom })),
-    );
+    return coveringKeys(cause.symptom).some((symptom) => this.symptoms.has(symptomOf({ ...cause, symptom })));
   }
 
   /** All findings: wrong data, crashes of the system, outages, crashed runs, and then unknown verdicts. Ties go to the faster replay. */
@@ -230,14 +228,18 @@ export class Findings {
     if (former !== undefined) return this.known.findingOf(former);
     if (!dependsOnFaults(cause)) return cause.id;
     const worst = worstClassOf(effectiveFaults(cause));
+    const covering = coveringKeys(cause.symptom);
     // Without a replay, nothing can show that a failure does without its worst fault.
     const [suspect] = this.known
       .suspectsOf(cause)
-      .filter(({ needs }) => isReplayable || needs === worst || needs === NO_FAULT);
+      .filter(
+        ({ needs, symptom }) =>
+          isReplayable || (covering.includes(symptom) && (needs === worst || needs === NO_FAULT)),
+      );
     if (suspect !== undefined) return suspect.id;
     const explained = reductions.flatMap(({ explainedBy }) => explainedBy ?? []).sort();
     const reduced = reductions.flatMap((one) => (one.cause ? this.known.findingOf(one) : [])).sort();
-    const ids = explainingKeys(cause.symptom).map((key) => classId(cause.subject, key, worst));
+    const ids = covering.map((key) => classId(cause.subject, key, worst));
     return (
       this.currentId(explained[0]) ??
       reduced[0] ??

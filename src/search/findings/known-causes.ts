@@ -1,11 +1,11 @@
 import { type Cause, dependsOnFaults, effectiveFaults } from './causes.ts';
 import { settingName } from './drawn-settings.ts';
-import { type FaultClass, hasClass, severityOf, worstClassOf } from './fault-classes.ts';
+import { type FaultClass, hasClass, NO_FAULT, severityOf, worstClassOf } from './fault-classes.ts';
 import type { Reduction } from './finding.ts';
 import { classId, findingId } from './finding-id.ts';
 import { formerClassOf } from './former-ids.ts';
 import type { KnownFinding } from './known-findings.ts';
-import { broadKey, explainingKeys, isStaleKind, LOSS, OUTAGE } from './symptoms.ts';
+import { broadKey, coveringKeys, explainingKeys, isStaleKind, LOSS, OUTAGE } from './symptoms.ts';
 
 /** A finding that can explain later failures: an entry of the known-findings file, or a reduction of this campaign. */
 export interface KnownCause {
@@ -17,6 +17,9 @@ export interface KnownCause {
   readonly settings: readonly string[];
   readonly isAccepted: boolean;
 }
+
+/** Listed among the settings of a finding that only the release before an upgrade shows. */
+export const PREVIOUS_RELEASE = 'the previous release';
 
 /** Earlier releases gave each of these its own ID. */
 const OUTAGE_KEYS = ['never-recovered', 'never-caught-up', 'unresponsive', 'no-progress'];
@@ -55,7 +58,7 @@ export class KnownCauses {
       const worst = worstClassOf(effectiveFaults(cause));
       const others = entriesOf([
         ...formerIds,
-        ...explainingKeys(symptom).map((key) => classId(subject, key, worst)),
+        ...coveringKeys(symptom).map((key) => classId(subject, key, worst)),
       ]);
       return this.byId.get(id) ?? others.find(({ needs }) => needs === undefined);
     }
@@ -98,7 +101,8 @@ export class KnownCauses {
         .filter(({ subject = cause.subject }) => subject === cause.subject)
         .flatMap((entry) =>
           explainingKeys(cause.symptom).flatMap((key) => acceptedAs(entry, cause, key) ?? []),
-        ),
+        )
+        .filter((one) => canExplain(one, cause)),
     );
   }
 
@@ -135,13 +139,19 @@ export class KnownCauses {
         : this.findingOf(results.get(better)!);
   }
 
-  private resultsOf({ subject, symptom }: Cause): Reduction[] {
-    const keys = explainingKeys(symptom);
+  private resultsOf(failure: Cause): Reduction[] {
     return [...this.reductions.values()].filter(
-      ({ cause }) =>
-        cause?.subject === subject && !cause.documented && keys.includes(broadKey(cause.symptom)),
+      (one) =>
+        one.cause?.subject === failure.subject &&
+        !one.cause.documented &&
+        canExplain(knownCauseOf(one), failure),
     );
   }
+}
+
+/** No replay can do without a cause that needs no fault, so such a cause explains only the symptoms that it covers in any case. */
+function canExplain({ symptom, needs }: KnownCause, failure: Cause): boolean {
+  return (needs === NO_FAULT ? coveringKeys : explainingKeys)(failure.symptom).includes(symptom);
 }
 
 /** Whether a failure's run has drawn all these settings. */
@@ -176,7 +186,7 @@ function knownCauseOf({ cause, of, needs, settings = [] }: Reduction): KnownCaus
 
 /** The names of the settings that are part of a finding's ID. */
 export function neededNames(settings: readonly string[]): string[] {
-  return settings.filter((setting) => setting.includes('=')).map(settingName);
+  return settings.filter((setting) => setting !== PREVIOUS_RELEASE).map(settingName);
 }
 
 function isWeak({ needs, isInconclusive }: Reduction): boolean {

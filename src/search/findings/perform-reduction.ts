@@ -6,7 +6,7 @@ import { isFile } from '../../store/plain-file.ts';
 import { SPEC_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import type { Executor, RunSummary, WholeRun } from '../campaign/chunk.ts';
-import type { Cause } from './causes.ts';
+import { type Cause, ownKeyOf } from './causes.ts';
 import type { Reduction } from './finding.ts';
 import type { Findings } from './findings.ts';
 import { reduce } from './reduce.ts';
@@ -89,7 +89,7 @@ export async function performReduction(
     ? await shrinkFinding(failing, { cause: result.cause, whole: reduced.whole }, perform, isOutOfTime)
     : reduced;
   const run = keep(small.whole, 'reduced');
-  if (small.whole !== whole) keepSymptom(store, run, result.cause.symptom);
+  if (small.whole !== whole) keepSymptom(store, run, ownKeyOf(result.cause));
   return {
     of,
     ...result,

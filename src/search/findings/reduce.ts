@@ -3,7 +3,7 @@ import { classOf, type FaultClass, severityOf, worstClassOf } from './fault-clas
 import type { Reduction } from './finding.ts';
 import { classId } from './finding-id.ts';
 import { judgeFailure } from './judge-failure.ts';
-import { type KnownCauses, neededNames } from './known-causes.ts';
+import { type KnownCauses, neededNames, PREVIOUS_RELEASE } from './known-causes.ts';
 import { faultNamesIn, withoutFaults } from './milder-faults.ts';
 import { hasSameClass } from './needed-class.ts';
 import { type Failing, FEW_ATTEMPTS, type Match, ScriptTrials, type TrialRunner } from './script-trials.ts';
@@ -29,7 +29,7 @@ export async function reduce(failing: Failing, known: KnownCauses, runner: Trial
     const needs = severityOf(worst) < severityOf(judgement.needs) ? worst : judgement.needs;
     const settings = [
       ...judgement.settings,
-      ...(match?.script.upgradeFrom === undefined ? [] : ['the previous release']),
+      ...(match?.script.upgradeFrom === undefined ? [] : [PREVIOUS_RELEASE]),
     ];
     return {
       whole: match?.whole ?? whole,

@@ -151,7 +151,10 @@ export class ReductionQueue {
     const worst = worstClassOf(effectiveFaults(cause));
     const suspects = findings.known.suspectsOf(cause);
     if (entry !== undefined && entry.needs === undefined) return undefined;
-    if (isJudged || suspects.some(({ needs }) => needs === worst)) return NEED.furtherReplay;
+    const isTypical = suspects.some(
+      ({ needs, symptom }) => needs === worst && symptom === broadKey(cause.symptom),
+    );
+    if (isJudged || isTypical) return NEED.furtherReplay;
     return suspects.length === 0 ? NEED.class : NEED.firstReplay;
   }
 

@@ -8,13 +8,12 @@ import { registryWith } from '../../run/user-files/registry-with.ts';
 import type { WholeRun } from '../campaign/chunk.ts';
 import { endedAt, STEADY_MARGIN, startOf } from '../shrink/less-time.ts';
 import { derivedSeeds } from '../shrink/reducer.ts';
-import { isSameFailure } from '../shrink/same-failure.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { withoutSteering } from '../shrink/without-steering.ts';
-import { type Cause, causesOf, isConsequence } from './causes.ts';
+import { type Cause, causesOf, isConsequence, ownKeyOf } from './causes.ts';
 import { PAUSE } from './fault-names.ts';
 import type { Scripted } from './milder-faults.ts';
-import { broadKey, explainingKeys, symptomsOf } from './symptoms.ts';
+import { broadKey, coveringKeys, explainingKeys, symptomsOf } from './symptoms.ts';
 
 /** How many further seeds a script gets before it counts as passing. Traced runs take seconds, so they get fewer. */
 const SEEDS = { simulated: 8, traced: 4 };
@@ -165,10 +164,10 @@ export class ScriptTrials {
     // A replaced fault may go further beyond the system's fault model than the original.
     if (run.outcome.beyond.length > whole.outcome.beyond.length) return undefined;
     const causes = causesOf(test, run.outcome, historyOf(run));
-    const seen = symptomsOf(whole.outcome).map(({ key }) => broadKey(key));
+    const seen = [cause.symptom, ...symptomsOf(whole.outcome).map(({ key }) => key)].map(broadKey);
     const isOther = (other: Cause) =>
       !isConsequence(other) &&
-      !explainingKeys(other.symptom).some((key) => seen.includes(key)) &&
+      !coveringKeys(other.symptom).some((key) => seen.includes(key)) &&
       (other.kind === 'crashed' || !mayInventViolations(test)) &&
       // A function test declares no fault model, so its assertions need not hold under a pause that has replaced a kill.
       (!whole.outcome.spec.written ||
@@ -182,7 +181,7 @@ export class ScriptTrials {
         other.follows === undefined &&
         other.documented === undefined &&
         (explainingKeys(cause.symptom).includes(broadKey(other.symptom)) ||
-          isSameFailure({ symptom: cause.symptom }, other)),
+          ownKeyOf(other) === ownKeyOf(cause)),
     );
   }
 }
@@ -199,8 +198,8 @@ function mayInventViolations(test: ResolvedSpec): boolean {
 }
 
 /** A verdict lists only the first anomalies of each kind, but counts all. */
-function anomalyCount({ outcome }: WholeRun, { symptom }: Cause): number {
-  const { anomalies } = symptomsOf(outcome).find(({ key }) => key === symptom)!;
+function anomalyCount({ outcome }: WholeRun, cause: Cause): number {
+  const { anomalies } = symptomsOf(outcome).find(({ key }) => key === ownKeyOf(cause))!;
   const kinds = [...new Set(anomalies.map(({ kind }) => kind))];
   const counts = outcome.verdicts.flatMap(({ counts: all }) => kinds.map((kind) => all?.[kind] ?? 0));
   return Math.max(anomalies.length, ...counts);
@@ -212,7 +211,7 @@ function asScript({ whole, cause }: Failing): Scripted {
   if (spec.written) return { ...spec, script: { ...spec.script, faults: outcome.faults ?? [] } };
   const history = historyOf(whole);
   const complete = { ...spec, script: scriptOf(history, spec) };
-  const symptom = symptomsOf(outcome).find(({ key }) => key === cause.symptom);
+  const symptom = symptomsOf(outcome).find(({ key }) => key === ownKeyOf(cause));
   const end = endOf(symptom?.anomalies[0].ops ?? [], history) + STEADY_MARGIN;
   const { operations, faults } = complete.script;
   const script = {

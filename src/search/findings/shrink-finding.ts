@@ -6,7 +6,7 @@ import { safeCandidate } from '../shrink/safe-candidate.ts';
 import { shrinkFunctionTest } from '../shrink/shrink-function-test.ts';
 import { shrinkRun } from '../shrink/shrink-run.ts';
 import { historyOf, type TrialResult } from '../shrink/trial-runs.ts';
-import { causesOf, effectiveFaults } from './causes.ts';
+import { causesOf, effectiveFaults, ownKeyOf } from './causes.ts';
 import { worstClassOf } from './fault-classes.ts';
 import { type Failing, isSlow, type TrialRunner } from './script-trials.ts';
 import { symptomsOf } from './symptoms.ts';
@@ -40,11 +40,12 @@ export async function shrinkFinding(
     const match = seen.find(
       (other) =>
         other.symptom === cause.symptom &&
+        other.key === cause.key &&
         (other.follows ?? other.documented) === undefined &&
         worstClassOf(effectiveFaults(other)) === worstClassOf(effectiveFaults(cause)) &&
         other.variants?.[0]?.frame === cause.variants?.[0]?.frame,
     );
-    const hasOthers = seen.some(({ symptom }) => !symptoms.some(({ key }) => key === symptom));
+    const hasOthers = seen.some((other) => !symptoms.some(({ key }) => key === ownKeyOf(other)));
     // A later campaign does not shrink a known finding, so its entry must cover the variants of the unshrunk run.
     return match && !hasOthers
       ? { whole: run, cause: { ...match, id: cause.id, variants: cause.variants } }
@@ -71,7 +72,7 @@ export async function shrinkFinding(
   };
 
   // The shrinkers preserve a run's first anomaly.
-  const { anomalies } = symptoms.find(({ key }) => key === cause.symptom)!;
+  const { anomalies } = symptoms.find(({ key }) => key === ownKeyOf(cause))!;
   const anomaly = anomalies.find(({ kind }) => kind === cause.kind)!;
   const verdict = whole.outcome.verdicts.find((one) => one.anomalies.includes(anomaly))!;
   const outcome = { ...whole.outcome, verdicts: [{ ...verdict, anomalies: [anomaly] }] };

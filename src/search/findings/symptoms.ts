@@ -66,7 +66,7 @@ const SPECIFIC_KINDS =
 const LOST_MESSAGES = /^(inconsistent-offsets|never-delivered)\b/;
 
 /** The keys of symptoms that lost data can cause, but that other bugs cause too. */
-const SIGNS_OF_LOSS = /^(stale data|diverged|failed-write-read|nonmonotonic-send|poll-skip)\b/;
+const SIGNS_OF_LOSS = /^(stale data|isolation|diverged|failed-write-read|nonmonotonic-send|poll-skip)\b/;
 
 const MAX_MESSAGE_LENGTH = 200;
 
@@ -78,6 +78,11 @@ export function broadKey(key: string): string {
 /** The broad keys of the findings that can explain a symptom, the most severe first. */
 export function explainingKeys(key: string): string[] {
   return SIGNS_OF_LOSS.test(key) ? [LOSS, key] : [broadKey(key)];
+}
+
+/** The broad keys of the findings that cover a symptom without a replay. Broken isolation is more often a bug of its own than a loss. */
+export function coveringKeys(key: string): string[] {
+  return key === ISOLATION ? [key] : explainingKeys(key);
 }
 
 /** Whether a symptom alone identifies a bug, as the message of a crash does. Otherwise the faults that it needs are part of its identity. */
@@ -121,10 +126,7 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
       crashes.find(({ anomalies }) => anomalies.some(({ ops }) => ops[0] === anomaly.restartAfter));
     if (origin) return { ...symptom, restartsAfter: origin.key };
     // Once replicas have lost data or diverged, reads, transactions, watches and integrity checks all show it.
-    const showsLoss =
-      explainingKeys(key).includes(LOSS) ||
-      key === ISOLATION ||
-      /^(watch-|corrupt-state$)/.test(anomaly.kind);
+    const showsLoss = explainingKeys(key).includes(LOSS) || /^(watch-|corrupt-state$)/.test(anomaly.kind);
     // Transactions that have no serial order have no order in real time either.
     if (key === STALENESS && loss === undefined && anomaly.kind in REFUTES && found.has(ISOLATION))
       return { ...symptom, follows: ISOLATION };

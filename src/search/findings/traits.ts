@@ -53,12 +53,13 @@ export function traitsOf(sightings: readonly Sighting[]): Traits {
 export function untriaged<Seen extends Sighting>(
   entry: Traits & { readonly finding?: string | undefined; readonly needs?: string | undefined },
   sightings: readonly Seen[],
-  hasClassOf: (sighting: Seen) => boolean,
+  acceptedSymptomOf: (sighting: Seen) => string | undefined,
 ): Seen[] {
   const isCovered = (name: Trait, value: string, sighting: Seen): boolean => {
     const { symptom, traits } = sighting;
-    if ((name === 'kinds' || name === 'errors') && hasClassOf(sighting)) {
-      if (symptom !== ISOLATION) return true;
+    const accepted = acceptedSymptomOf(sighting);
+    if ((name === 'kinds' || name === 'errors') && accepted !== undefined) {
+      if (accepted !== ISOLATION) return true;
       if (entry.needs !== undefined && entry.kinds?.some((listed) => !isWorse(value, listed))) return true;
     }
     const names = [value, ...((name === 'kinds' && FORMER_KINDS.get(value)) || [])];

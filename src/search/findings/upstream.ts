@@ -11,7 +11,7 @@ import { isOlder } from '../../worlds/local/npm-packages.ts';
 import { installedIn } from '../../worlds/local/programs/required.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
 import { faultsBefore, lastEventOf } from './fault-names.ts';
-import { explainingKeys } from './symptoms.ts';
+import { coveringKeys } from './symptoms.ts';
 
 /** The version of the first program that a system requires, if that program prints one. */
 export function serverVersionOf(test: ResolvedSpec): string | undefined {
@@ -59,7 +59,7 @@ export function allows(
 ): boolean {
   // A weakness that allows stale reads does not allow a stale read which shows that data is lost for good.
   const isListed =
-    [key, ...explainingKeys(key)].some((one) => anomalies.includes(one)) ||
+    [key, ...coveringKeys(key)].some((one) => anomalies.includes(one)) ||
     (anomalies.includes(anomaly.kind) && anomaly.loss === undefined);
   if (!isListed || message?.test([anomaly.message, ...(anomaly.stack ?? [])].join('\n')) === false)
     return false;

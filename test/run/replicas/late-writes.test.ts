@@ -31,7 +31,8 @@ test('a write that stays away is lost', async () => {
 
 test('a known loss covers the milder names, but not the reverse', () => {
   const isKnown = (listed: string, kinds: string) =>
-    untriaged({ kinds: [listed] }, [{ symptom: 'lost data', traits: { kinds } }], () => false).length === 0;
+    untriaged({ kinds: [listed] }, [{ symptom: 'lost data', traits: { kinds } }], () => undefined).length ===
+    0;
   expect([isKnown('lost', 'invisible-write'), isKnown('lost-update', 'missing')]).toEqual([true, true]);
   expect(isKnown('missing', 'lost')).toBe(false);
 });

@@ -146,3 +146,11 @@ test('the built-in systems have no secrets', () => {
   const input = { system: 'raft', workload: 'register', workloadParameters: { keys: 3 }, seed: 1 };
   expect(resolveSpec(input, registry).spec.variables).toBeUndefined();
 });
+
+test('an ACL rule with a password is a secret', () => {
+  const marksOf = (settings: string) => Object.keys(secretMarks({ systemParameters: { settings } }));
+  expect([marksOf('user=app on >CANARY +@all'), marksOf('user=app on nopass')]).toEqual([
+    ['MOMUS_SECRET_SETTINGS_USER'],
+    [],
+  ]);
+});

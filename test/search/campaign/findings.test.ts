@@ -149,6 +149,15 @@ describe('IDs', () => {
     expect(new Set(ids).size).toBe(ids.length);
   });
 
+  test('of wrong contents name the data type, unless a power loss has lost writes', () => {
+    const contents = (subtype: string, files: string[]) =>
+      idOf([POWER_LOSS], [{ kind: 'wrong-contents', subtype }], ETCD, files);
+    expect(contents('set', [])).not.toBe(contents('hash', []));
+    expect([contents('set', ['aof']), contents('hash', ['aof'])]).toEqual(
+      Array(2).fill(idOf([POWER_LOSS], ['lost'])),
+    );
+  });
+
   test('are shared by all outages', () => {
     expect(idOf([CUT], ['never-recovered'])).toBe(idOf([PAUSE], ['never-caught-up']));
   });
@@ -335,6 +344,23 @@ describe('an entry with a class', () => {
       ]);
     },
   );
+
+  test('for lost data covers broken isolation only if a replay can show that it needs the same faults', () => {
+    const [cause] = causes([KILL], ['lost']);
+    const run = [
+      { ...cause!, id: classId('etcd', 'isolation', 'crash'), formerIds: [], symptom: 'isolation' },
+    ];
+    const statusWith = (needs: string, isReplayable: boolean) => {
+      const findings = new Findings([entryFor('lost data', needs)]);
+      findings.add({ valid: false } as RunSummary, ETCD.spec, run, isReplayable);
+      return findings.all[0]!.status;
+    };
+    expect([statusWith('crash', true), statusWith('crash', false), statusWith('no fault', true)]).toEqual([
+      'known',
+      'new',
+      'new',
+    ]);
+  });
 
   test('covers no worse fault in a run that cannot be replayed', () => {
     const statusAfter = (faults: string[]) => {
