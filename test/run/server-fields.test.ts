@@ -2,6 +2,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { withSystem } from '../../src/run/user-files/registry-with.ts';
 import { unknownServerFields } from '../../src/run/user-files/server-fields.ts';
+import { withSystemDefaults } from '../../src/run/user-files/system-file.ts';
 import { etcd } from '../../src/systems/servers/etcd/etcd.ts';
 import { compatibleServer } from '../../src/systems/servers/index.ts';
 import { ROOT } from '../source-files.ts';
@@ -26,6 +27,14 @@ test.each([
   [{}, { processes: () => [{ ...process, cwd: '/' }] }, 'a process has no field "cwd"'],
 ])('a server module with %j and %j gets a warning', (top, deployed, message) => {
   expect(warningsOf(top, deployed)).toEqual([expect.stringContaining(message)]);
+});
+
+test.each([
+  [{ afer: ['kill'] }, 'a weakness has no field "afer" (did you mean "after"?)'],
+  [{ after: ['powerloss'] }, 'the unknown fault "powerloss" (did you mean "power loss"?)'],
+])('a weakness with %j is rejected', (fields, message) => {
+  const weaknesses = () => [{ about: '', source: '', anomalies: ['lost data'], ...fields }];
+  expect(() => withSystemDefaults({ ...etcd, weaknesses } as never)).toThrow(message);
 });
 
 test('a server module may have fields of its own that begin with an underscore', () => {

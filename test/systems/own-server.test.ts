@@ -117,6 +117,34 @@ export const system = compatibleServer({
   },
 );
 
+test.runIf(canTrace && existsSync('/usr/bin/redis-server'))(
+  'power losses verify nothing if a server keeps its files in /var/tmp',
+  async () => {
+    const module = `
+import { compatibleServer } from 'momus/servers';
+export const system = compatibleServer({
+  name: 'mine',
+  protocol: 'redis',
+  deploy: () => ({ processes: () => [{ name: 'mine', command: ['redis-server', '--protected-mode', 'no', '--dir', '/var/tmp', '--appendonly', 'yes'] }] }),
+});`;
+    const flags = [
+      '--nemesis',
+      'disk:kinds=lose-unsynced,interval=500ms,duration=100ms',
+      '--time-limit',
+      '2s',
+      '--seed',
+      '1',
+    ];
+    const { code, text } = await inProject(
+      projectWith([], { 'mine.mjs': module }),
+      'test',
+      './mine.mjs',
+      ...flags,
+    );
+    expect([code, text]).toEqual([2, expect.stringMatching(/such as\s+\/var\/tmp\/appendonlydir/)]);
+  },
+);
+
 test('the example of the workload compare finds the command that its server does not log', async () => {
   const flags = '--workload compare:commands=. --nemesis none --time-limit 100ms --seed 1 --no-report'.split(
     ' ',

@@ -18,6 +18,8 @@ export interface Exit {
   readonly log?: readonly string[] | undefined;
   /** Whether it has logged a disk error shortly before, which may be too far up for `log`. */
   readonly hasLoggedDiskError?: boolean | undefined;
+  /** The last lines of its output, whichever of them `error` and `log` quote. */
+  readonly tail?: readonly string[] | undefined;
   /** Set if the world saw that `error` is an uncaught exception. */
   readonly thrown?: { readonly at?: string | null; readonly isDiskError?: boolean } | undefined;
   /** Whether the fatal signal came from the process's parent, or from an earlier ancestor. */
@@ -49,6 +51,7 @@ const SHUTDOWN =
   /\b(?:exiting|shut(?:ting)? ?down|stopp(?:ed|ing)|terminat(?:ed|ing)|interrupted|SIGTERM|SIGINT)\b/i;
 const FAILURE =
   /\berr|fatal|\bftl\b|fail|crit|corrupt|damag|mismatch|invalid|exception|cannot|could not|unable|timed? ?out|\blost\b/i;
+const CONNECTION = /connect|\bdial\b|\bpeer\b|broken pipe/i;
 const FATAL_MESSAGE = /fatal|panic|critical|assert|terminate called/i;
 
 /** Decides whether an exit is a crash, for all kinds of tests and all worlds. Returns its excuse, or undefined for a crash. */
@@ -75,10 +78,20 @@ export function judgeExit(exit: Exit, circumstances: Circumstances): Excuse | un
  */
 export function isCrashInShutdown(exit: Exit): boolean {
   const { code, signal, error } = exit;
-  if (code === 1 && isDeliberate(exit) && SHUTDOWN.test(error) && !FAILURE.test(error)) return false;
+  if (code === 1 && isDeliberate(exit) && announcesShutdown(exit)) return false;
   const signals = Object.entries({ ...STOP_SIGNALS, SIGKILL: 9 });
   const isSignalled = signals.some(([name, number]) => signal === name || code === 128 + number);
   return code !== 0 && (!isSignalled || namesMemoryError(error));
+}
+
+/** Errors before the shutdown began do not count, and neither do those about its connections. */
+function announcesShutdown({ error, tail = [] }: Exit): boolean {
+  const isOrdinary = (line: string) => SHUTDOWN.test(line) && !FAILURE.test(line);
+  const start = tail.findIndex(isOrdinary);
+  const during = start < 0 ? [] : tail.slice(start + 1);
+  const isHarmless = (line: string) =>
+    !FAILURE.test(line) || (CONNECTION.test(line) && !FATAL_MESSAGE.test(line));
+  return isOrdinary(error) || (during.some(isOrdinary) && during.every(isHarmless));
 }
 
 /** Whether an exit shows no sign of a crash: no fatal signal, uncaught exception, panic or failed assertion. */

@@ -1,9 +1,10 @@
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { FAULT_KINDS, findFaultDeclaration } from '../../core/faults/kinds.ts';
 import { printNotice } from '../../core/runtime/notice.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import type { ProcessDeployment, ServerProcess } from '../../core/world/process-deployment.ts';
 import { sampleProcesses } from '../../core/world/sample-processes.ts';
-import type { System } from '../../core/world/system.ts';
+import type { System, Weakness } from '../../core/world/system.ts';
 import { nodesIn, topologyOf } from '../../core/world/topology.ts';
 import { hasInternalsFlags } from '../../worlds/node/realm/internals.ts';
 
@@ -63,6 +64,23 @@ export function unknownServerFields(system: object, deployment: ProcessDeploymen
     ...unknownFields('api', deployment.api, API),
     ...new Set(processes.flatMap((process) => unknownFields('a process', process, PROCESS))),
   ];
+}
+
+// biome-ignore format: a list
+const WEAKNESS = fieldsOf<Weakness>({
+  about: 0, source: 0, anomalies: 0, after: 0, without: 0, operation: 0, message: 0, fixedIn: 0,
+});
+
+/** Returns a message for each mistake in a module's weaknesses. A weakness with an ignored field would excuse too much. */
+export function weaknessMistakes(weaknesses: readonly Weakness[]): string[] {
+  const faults = FAULT_KINDS.flatMap((kind) => findFaultDeclaration(kind)?.finding?.[1] ?? []);
+  return weaknesses.flatMap((weakness) => [
+    ...unknownFields('a weakness', weakness, WEAKNESS),
+    ...[weakness.after ?? [], weakness.without ?? []]
+      .flat()
+      .filter((name) => !faults.includes(name) && !name.endsWith(' (maintenance)'))
+      .map((name) => `a weakness names the unknown fault "${name}"${didYouMean(name, faults)}`),
+  ]);
 }
 
 /** The key of the warnings that have been printed. New threads inherit them. */

@@ -9,7 +9,7 @@ import { SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
 import type { DeployOptions, SimDeployment, System } from '../../core/world/system.ts';
 import { worldsFor } from '../worlds/table.ts';
 import { checkedDeploy } from './checked-deploy.ts';
-import { unknownServerFields, warnOnce } from './server-fields.ts';
+import { unknownServerFields, warnOnce, weaknessMistakes } from './server-fields.ts';
 
 /** A user-defined system: a `System` whose descriptive fields are optional. */
 export type UserSystem = Omit<System, 'lecture' | 'how' | 'sources' | 'bugs' | 'parameters' | 'deploy'> &
@@ -47,6 +47,8 @@ export function withSystemDefaults(system: UserSystem, where = system.name): Sys
   const unknown =
     defaultDeployment.kind === 'servers' ? unknownServerFields(system, defaultDeployment.deployment) : [];
   for (const problem of unknown) warnOnce(`${where}: ignored: ${problem}`);
+  const [mistake] = weaknessMistakes(withDefaults.weaknesses?.(parameters) ?? []);
+  if (mistake !== undefined) throw new UsageError(`${where}: ${mistake}`);
   // Add a `version` parameter if any program is looked up by name, because it could then come from another installation.
   const hasVersions =
     defaultDeployment.kind === 'servers' &&

@@ -209,10 +209,13 @@ export class CampaignResults {
         isTrial: true,
         run: this.persist(() => this.keep(report, chunk)),
       } as const;
-      return this.addFailedTrial({
-        ...found,
-        causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
-      });
+      return this.addFailedTrial(
+        {
+          ...found,
+          causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
+        },
+        report.whole,
+      );
     });
     this.persist(() => this.writeRecord(false));
     return findings;

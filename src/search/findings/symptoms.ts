@@ -226,17 +226,22 @@ function placeOf({ frames = [] }: Anomaly): string {
 /** A quotation, which may lack its end because the error was cut to one line. */
 const QUOTATION = /(?<!\w)(["'`])(.*?)(?:\1(?!\w)|$)/g;
 
-/** Masks the quotations that are data, such as a line of a file. Quoted sentences and conditions tell bugs apart, so they remain. */
+/** A hexadecimal number without digits, or the name of a data file with a number. `normalized` would keep both. */
+const GENERATED_NAME = /\b([a-f]{6,}\b|[a-f][\da-f]{5,}(?=\.[a-z]+\b)|[a-z]\w*\d{4}\w*(?=\.[a-z]+\b))/gi;
+
+/** Masks generated names, and the quotations that are data, such as a line of a file. Quoted sentences and conditions tell bugs apart, so they remain. */
 function withoutData(error: string): string {
   const line = firstLine(error);
-  const stripped = line.replace(QUOTATION, (quotation, quote: string, text: string) => {
-    const words = text.trim().split(/\s+/);
-    const numbers = words.filter((word) => /\d/.test(word));
-    const isCode = /[=!<>]=|\s[<>]\s|&&|\|\|/.test(text);
-    return numbers.length >= 3 && 2 * numbers.length >= words.length && !isCode
-      ? `${quote}#${quote}`
-      : quotation;
-  });
+  const stripped = line
+    .replace(QUOTATION, (quotation, quote: string, text: string) => {
+      const words = text.trim().split(/\s+/);
+      const numbers = words.filter((word) => /\d/.test(word));
+      const isCode = /[=!<>]=|\s[<>]\s|&&|\|\|/.test(text);
+      return numbers.length >= 3 && 2 * numbers.length >= words.length && !isCode
+        ? `${quote}#${quote}`
+        : quotation;
+    })
+    .replace(GENERATED_NAME, '0');
   return stripped === line ? error : stripped;
 }
 

@@ -28,6 +28,7 @@ export interface UnexpectedExit {
   readonly log: readonly string[];
   /** See `Exit`. */
   readonly hasLoggedDiskError?: boolean | undefined;
+  readonly tail?: readonly string[] | undefined;
   /** For a traced process, the system calls that Momus has refused it. */
   readonly refused?: readonly string[] | undefined;
   /** Whether a fault has recently killed another process of its node. */
@@ -85,6 +86,9 @@ export function childCrashEvent(
 /** Number of lines shown from a log that has no error. */
 const LAST_LINES = 5;
 
+/** This many lines usually include a whole graceful shutdown. */
+const TAIL_LINES = 100;
+
 /** Signals that end a process from outside, or before it can log anything. */
 const SILENT_SIGNALS = ['SIGKILL', 'SIGSEGV', 'SIGBUS', 'SIGTERM', 'SIGINT', 'SIGHUP', 'SIGSYS', 'SIGXCPU'];
 
@@ -100,7 +104,11 @@ type End = Pick<UnexpectedExit, 'process' | 'code' | 'signal' | 'frames'>;
 
 /** Determines why a process exited, from its output since its start. */
 export function unexpectedExit(end: End, output: string): UnexpectedExit {
-  return { ...withCause(end, output), ...(endsAfterDiskError(output) && { hasLoggedDiskError: true }) };
+  return {
+    ...withCause(end, output),
+    ...(end.code === 1 && { tail: lastLines(output, TAIL_LINES) }),
+    ...(endsAfterDiskError(output) && { hasLoggedDiskError: true }),
+  };
 }
 
 function withCause({ frames, ...end }: End, output: string): UnexpectedExit {

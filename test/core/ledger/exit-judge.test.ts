@@ -83,6 +83,17 @@ test.each([
   expect(isCrashInShutdown({ code: 1, error })).toBe(isCrash);
 });
 
+test.each([
+  [['[ERR] bad route', 'Initiating Shutdown', 'Server Exiting'], false],
+  [['Initiating Shutdown', '[ERR] cannot connect to n2', 'Server Exiting'], false],
+  [['Initiating Shutdown', '[ERR] cannot flush', 'Server Exiting'], true],
+  [['[ERR] cannot flush', 'Server Exiting'], true],
+])('exit code 1 in a shutdown with the output %j is a crash: %s', (tail, isCrash) => {
+  expect(isCrashInShutdown({ code: 1, error: tail.find((line) => line.includes('ERR'))!, tail })).toBe(
+    isCrash,
+  );
+});
+
 test('during a shutdown, only the exit code 0 and a stop signal are expected', () => {
   const exits = [0, 1, 143, 134, 139].map((code) => ({ code, error: '' }));
   const panic = { code: 2, error: 'panic: close of closed channel' };

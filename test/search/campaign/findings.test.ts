@@ -186,6 +186,14 @@ describe('crashes', () => {
     expect(findingsOf(runs, [{ id: former }]).all).toMatchObject([{ id: former, status: 'known' }]);
   });
 
+  test('that name different data files are one finding', () => {
+    const ids = ['fbd64a0e.seg', '0a1b2c3d.seg', 'fdebcafe.seg', 'wal_000123.log'].map((file) =>
+      idOfCrash(`bad ${file}`),
+    );
+    expect(new Set(ids).size).toBe(1);
+    expect(idOfCrash('bad raft2.go')).not.toBe(ids[0]);
+  });
+
   test.each([
     ['bad file ""', 'bad file "1dd8 0 17"'],
     ['msg="cannot open segment 3"', 'msg="term 3 is too low"'],

@@ -17,10 +17,12 @@ export function diskOf(
 ): VolatileFiles {
   const { folder, root, random, sharesFiles, dataDirectory, host } = options;
   const seen = (real: string) => files.seen(real);
+  const temporary = [join(folder, 'tmp'), join(folder, 'var/tmp')];
   return new VolatileFiles({
     folder: join(folder, 'node'),
     // Simulated programs can lose unsynced data in the temporary directories, so programs that share their files can too.
-    others: sharesFiles ? [join(folder, 'tmp'), join(folder, 'var/tmp')] : [],
+    others: sharesFiles ? temporary : [],
+    untracked: sharesFiles || root ? [] : temporary,
     data: dataDirectory && join(folder, dataDirectory),
     removed: join(folder, 'removed'),
     memory: join(folder, root ? 'memory' : 'dev/shm'),
