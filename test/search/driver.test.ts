@@ -111,13 +111,16 @@ describe('searches of crash points and interleavings', () => {
 test('an exploration has the same findings and exit code in a test and in a campaign', async () => {
   const at = project('explored');
   writeFileSync(at('campaign.yaml'), `systems: [${at('explored.mjs')}]\nseeds: 1..24\nexplore: true\n`);
-  const found = async (command: string, ...args: string[]) => {
-    const { code } = await momus(command, ...args, '--threads', '1', '--store', at(command));
-    return [code, new Set(failuresIn(at(command)).map(({ fingerprint }) => fingerprint))];
-  };
-  const ofTest = await found('test', at('explored.mjs'), '--explore', '--runs', '24', '--seed', '1');
-  expect(ofTest[0]).toBe(1);
-  expect(await found('campaign', at('campaign.yaml'))).toEqual(ofTest);
+  const codeOf = async (command: string, ...args: string[]) =>
+    (await momus(command, ...args, '--threads', '1', '--store', at(command))).code;
+  expect(await codeOf('test', at('explored.mjs'), '--explore', '--runs', '24', '--seed', '1')).toBe(1);
+  expect(await codeOf('campaign', at('campaign.yaml'))).toBe(1);
+  // A campaign has only index lines for the repeats of a finding.
+  const lines = readFileSync(at('campaign/campaigns/campaign/runs.jsonl'), 'utf8').trim().split('\n');
+  const failed = lines.map((line) => JSON.parse(line)).filter(({ valid }) => valid === false);
+  const fingerprints = (runs: readonly { fingerprint: string }[]) =>
+    new Set(runs.map(({ fingerprint }) => fingerprint));
+  expect(fingerprints(failed)).toEqual(fingerprints(failuresIn(at('test'))));
 });
 
 test('an exploration still searches the crash points that a test declares', async () => {

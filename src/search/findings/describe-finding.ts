@@ -1,7 +1,7 @@
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
 import { isSmaller, type RunSummary } from '../campaign/chunk.ts';
-import { type Cause, dependsOnFaults, effectiveFaults, isConsequence } from './causes.ts';
+import { type Cause, dependsOnFaults, effectiveFaults } from './causes.ts';
 import type { Finding, Reduction } from './finding.ts';
 import type { KnownCauses } from './known-causes.ts';
 import { pathFrom } from './known-findings.ts';
@@ -19,6 +19,8 @@ export interface Evidence {
   /** The distinct lists of faults that preceded the symptom. */
   readonly faultLists: ReadonlyMap<string, readonly string[]>;
   readonly reduction?: Reduction | undefined;
+  /** For a consequence, the runs of the failure that explains it. */
+  readonly primary?: Evidence | undefined;
 }
 
 interface Seen extends Sighting {
@@ -41,7 +43,7 @@ export function variantsIn({ kind, summary, variants = [{ kind, summary }] }: Ca
 /** Describes a finding by its runs. If its entry in the known-findings file does not cover some of them, only those count. */
 export function describeFinding(id: string, evidence: readonly Evidence[], known: KnownCauses): Finding {
   const seen = evidence.toSorted((a, b) => (isBetterRun(a.fastest, b.fastest) ? -1 : 1)).flatMap(sightingsOf);
-  const all = seen.filter((one) => !isConsequence(one.evidence.cause));
+  const all = seen.filter((one) => one.evidence.primary === undefined);
   const entry = evidence[0]!.fastest.valid === 'crashed' ? undefined : known.entry(id);
   const accepted = ({ evidence: { cause } }: Seen) => known.accepted(cause).find((one) => one.id === id);
   const uncovered = entry === undefined ? [] : untriaged(entry, all, (one) => accepted(one)?.symptom);

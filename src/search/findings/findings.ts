@@ -1,5 +1,4 @@
-import type { RunSummary } from '../campaign/chunk.ts';
-import { isSmaller } from '../campaign/chunk.ts';
+import { isSmaller, type RunSummary } from '../campaign/chunk.ts';
 import { type Cause, dependsOnFaults, effectiveFaults, isConsequence, isWrongData } from './causes.ts';
 import { describeFinding, type Evidence, isBetterRun, type Tested, variantsIn } from './describe-finding.ts';
 import { classesOf, NO_FAULT, worstClassOf } from './fault-classes.ts';

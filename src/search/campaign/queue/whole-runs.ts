@@ -40,7 +40,7 @@ export async function deleteWhole(redis: Redis, line: RunSummary): Promise<void>
   await redis.del(keyOf(line));
 }
 
-function keyOf({ cell, seed, trial, isTrial, fingerprint }: RunSummary): string {
-  if (isTrial) return `${PREFIX}:whole:${cell}:${seed}:${fingerprint}`;
-  return `${PREFIX}:whole:${cell}:${trial === undefined ? seed : `trial-${trial}`}`;
+/** The trials of a reduction share their seeds, and run at once. */
+function keyOf({ cell, seed, trial = 0, fingerprint }: RunSummary): string {
+  return `${PREFIX}:whole:${cell}:${seed}:${trial}:${fingerprint}`;
 }
