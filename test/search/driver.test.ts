@@ -118,7 +118,7 @@ test('an exploration has the same findings and exit code in a test and in a camp
   // A campaign has only index lines for the repeats of a finding.
   const lines = readFileSync(at('campaign/campaigns/campaign/runs.jsonl'), 'utf8').trim().split('\n');
   const failed = lines.map((line) => JSON.parse(line)).filter(({ valid }) => valid === false);
-  const fingerprints = (runs: readonly { fingerprint: string }[]) =>
+  const fingerprints = (runs: readonly { fingerprint: unknown }[]) =>
     new Set(runs.map(({ fingerprint }) => fingerprint));
   expect(fingerprints(failed)).toEqual(fingerprints(failuresIn(at('test'))));
 });

@@ -125,8 +125,9 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
       isRestart &&
       crashes.find(({ anomalies }) => anomalies.some(({ ops }) => ops[0] === anomaly.restartAfter));
     if (origin) return { ...symptom, restartsAfter: origin.key };
-    // Once replicas have lost data or diverged, reads, transactions, watches and integrity checks all show it.
-    const showsLoss = explainingKeys(key).includes(LOSS) || /^(watch-|corrupt-state$)/.test(anomaly.kind);
+    // Once replicas have lost data or diverged, reads, transactions, watches, integrity checks and procedures all show it.
+    const showsLoss =
+      explainingKeys(key).includes(LOSS) || /^watch-|^corrupt-state$|-stuck$/.test(anomaly.kind);
     // Transactions that have no serial order have no order in real time either.
     if (key === STALENESS && loss === undefined && anomaly.kind in REFUTES && found.has(ISOLATION))
       return { ...symptom, follows: ISOLATION };

@@ -415,7 +415,7 @@ describe('an entry of release 0.9.0', () => {
 
 describe('a known finding hides', () => {
   test('its consequences, but no other anomaly of its run', () => {
-    const run = causes([KILL], ['lost', 'mutual-exclusion', 'watch-gap']);
+    const run = causes([KILL], ['lost', 'mutual-exclusion', 'watch-gap', 'procedure-stuck']);
     const known = [entryFor('lost data', 'crash')];
     expect(statuses(findingsOf([run], known))).toEqual(['known lost 1', 'new mutual-exclusion 1']);
     expect(statuses(findingsOf([causes([KILL], ['watch-gap'])], known))).toEqual(['new watch-gap 1']);
