@@ -1,5 +1,5 @@
 // @module-tag slow
-// The regression files of every release. Each commit runs those of the last release, and the oldest file of each format.
+// The regression files of every release. Each commit runs those of the last release, and the oldest files of clusters.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -25,10 +25,10 @@ const SUITES: Readonly<Record<string, readonly Requirement[]>> = {
 describe.each(Object.entries(SUITES))('the failures in %s', { timeout: 600_000 }, (suite, needs) => {
   const releases = RELEASES.filter((release) => existsSync(join(STORES, release, suite)));
   for (const release of releases) {
-    const isOldestFormat = release === releases[0] && ['clusters', 'trials/files'].includes(suite);
+    const isOldest = release === releases[0] && suite === 'clusters';
     test.runIf(needs.every(({ isMet }) => isMet()))(
       `of ${release} still fail`,
-      nightlyUnless(isOldestFormat || release === releases.at(-1)),
+      nightlyUnless(isOldest || release === releases.at(-1)),
       async () => {
         const results = await jsonAt(copyOf(release), 'regress', suite, '--known', '--threads', '1');
         const stillFails = { state: 'passed', found: expect.stringMatching(/^still fails/) };

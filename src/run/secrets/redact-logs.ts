@@ -1,7 +1,8 @@
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDiskError } from '../../core/errors/machine-error.ts';
-import { removeFile, removeTree } from '../../core/runtime/remove.ts';
+import { removeFile } from '../../core/runtime/remove.ts';
+import type { TemporaryDirectory } from '../../core/runtime/temporary-directory.ts';
 import { MIN_LENGTH } from '../../core/secrets/patterns.ts';
 import type { Redactor, Secrets } from '../../core/secrets/redactor.ts';
 
@@ -29,13 +30,13 @@ export function redactLogs(folder: string, redactor: Redactor, secrets: Secrets)
 }
 
 /** Moves the files of a run to another directory, which may be on another file system. A full disk loses logs, but not the verdict. */
-export function moveLogs(from: string, to: string): void {
+export function moveLogs(from: TemporaryDirectory, to: string): void {
   try {
-    for (const name of readdirSync(from)) move(join(from, name), join(to, name));
+    for (const name of readdirSync(from.path)) move(join(from.path, name), join(to, name));
   } catch (error) {
     if (!isDiskError(error)) throw error;
   } finally {
-    removeTree(from);
+    from.remove();
   }
 }
 

@@ -1,14 +1,13 @@
 // The boundary for secrets. A test runs and is judged on its real data. Everything that passes through this module is redacted,
 // so the store, the reports and the terminal need no redaction of their own.
 
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
 import { projectRootOf } from '../../core/runtime/project-root.ts';
+import { temporaryDirectory } from '../../core/runtime/temporary-directory.ts';
 import { envFilesUnder, recordedEnvFiles, secretsInFile } from '../../core/secrets/env-files.ts';
 import { isDistinctive } from '../../core/secrets/patterns.ts';
 import { Redactor, type Secrets, withSecrets } from '../../core/secrets/redactor.ts';
@@ -59,7 +58,8 @@ export async function performRedacted<
   };
   // Servers write their logs themselves. If Momus is killed before it has redacted them, they must not be in the store.
   const mayHaveSecrets = isNeeded || modulesOf(spec).length > 0;
-  const unredacted = mayHaveSecrets && folder ? mkdtempSync(join(tmpdir(), 'momus-logs-')) : folder;
+  const temporary = mayHaveSecrets && folder ? temporaryDirectory('momus-logs-') : undefined;
+  const unredacted = temporary?.path ?? folder;
   try {
     const restored = isNeeded ? live.restore(spec) : spec;
     const result = await perform(restored, { ...listeners, ...redacting, folder: unredacted });
@@ -72,7 +72,7 @@ export async function performRedacted<
     throw isNeeded ? redactError(error, live) : error;
   } finally {
     if (isNeeded && unredacted) redactLogs(unredacted, live, withSecrets(known, Object.entries(reported)));
-    if (folder && unredacted && unredacted !== folder) moveLogs(unredacted, folder);
+    if (folder && temporary) moveLogs(temporary, folder);
   }
 }
 
