@@ -107,7 +107,7 @@ export interface Pairs {
 
 /**
  * Until a second bug acts, the server must make the same system calls as
- * without it. Otherwise a replay without that bug would have another schedule, and could pass by chance.
+ * without it. Otherwise a replay without that bug would have another schedule, and could pass for that reason alone.
  */
 export const PAIRS: readonly Pairs[] = [
   { first: 'early-ack', seconds: ['no-sync'], subject: CLUSTER },

@@ -352,6 +352,7 @@ export class CampaignResults {
   protected writeRecord(ended: boolean): void {
     const cells = [...this.cells].map(([id, cell]) => [id, plainCell(cell)] as const);
     const sites = this.siteCoverage;
+    const versions = ended ? this.versions : [];
     this.folder.write({
       name: this.campaign.name,
       build: this.build,
@@ -365,7 +366,7 @@ export class CampaignResults {
         knownFile: this.knownFile,
         subjects: this.subjects,
       }),
-      ...(ended && this.versions.length > 0 && { versions: this.versions }),
+      ...(versions.length > 0 && { versions }),
       reductions:
         this.tally.findings.reductions.size > 0
           ? Object.fromEntries(this.tally.findings.reductions)

@@ -17,7 +17,7 @@ import { isPath } from '../../run/user-files/user-module.ts';
 import { drawnSettings } from './drawn-settings.ts';
 import { worstClassOf } from './fault-classes.ts';
 import { faultsBefore } from './fault-names.ts';
-import { classId, findingId } from './finding-id.ts';
+import { classId, documentedId, findingId } from './finding-id.ts';
 import { formerId } from './former-ids.ts';
 import { pathFrom } from './known-findings.ts';
 import { lostFilesBefore } from './lost-files.ts';
@@ -105,7 +105,7 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
     const upstream = upstreamBugOf(test, outcome.spec, key, anomaly, history);
     const { id, subject } = identityOf(test, key, anomaly, effective);
     return {
-      id: weakness ? findingId(subjectOf(test), 'documented', weakness.source) : id,
+      id: weakness ? documentedId(subjectOf(test), weakness.source) : id,
       formerIds: formerIdsOf(subjectWith(test, test.spec), symptom, anomaly, { faults, files }),
       subject: weakness ? subjectOf(test) : subject,
       ...(isPath(test.spec.system) && { test: pathFrom('.', test.spec.system) }),

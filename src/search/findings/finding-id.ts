@@ -9,6 +9,11 @@ export function findingId(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
 }
 
+/** The ID that all failures share which one source documents. */
+export function documentedId(subject: string, source: string): string {
+  return findingId(subject, 'documented', source);
+}
+
 /** The ID of a symptom that needs a class of faults, and the settings with these names. */
 export function classId(
   subject: string,

@@ -25,7 +25,7 @@ export interface Reduction {
   readonly settings?: readonly string[] | undefined;
   /** Set if its time ran out, so that the symptom may not need all of the remaining faults. */
   readonly isUnfinished?: true | undefined;
-  /** Set if the symptom is so rare that the trials with fewer or milder faults may have passed by chance. */
+  /** Set if the symptom is so rare that a passing trial with fewer or milder faults is no evidence. */
   readonly isInconclusive?: true | undefined;
   /** Whether the reduced run was also shrunk, as the first run of a new finding is. */
   readonly isShrunk?: true | undefined;

@@ -3,7 +3,7 @@ import { type Cause, dependsOnFaults, effectiveFaults, isConsequence, isWrongDat
 import { describeFinding, type Evidence, isBetterRun, type Tested, variantsIn } from './describe-finding.ts';
 import { classesOf, NO_FAULT, worstClassOf } from './fault-classes.ts';
 import type { Finding, Reduction } from './finding.ts';
-import { classId, findingId } from './finding-id.ts';
+import { classId, documentedId } from './finding-id.ts';
 import { hasSettings, KnownCauses } from './known-causes.ts';
 import type { KnownFinding } from './known-findings.ts';
 import { broadKey, coveringKeys, ISOLATION, normalized } from './symptoms.ts';
@@ -221,7 +221,7 @@ export class Findings {
     if (primary !== undefined) return this.findingOf(primary);
     const reductions = this.reductionsOf(cause);
     const former = reductions.find((one) => one.cause !== undefined && one.of === undefined);
-    if (cause.documented && !former) return findingId(cause.subject, 'documented', cause.documented.source);
+    if (cause.documented && !former) return documentedId(cause.subject, cause.documented.source);
     const entry = this.entryOf(cause);
     if (entry !== undefined && (entry.needs === undefined || !dependsOnFaults(cause))) return entry.id;
     if (former !== undefined) return this.known.findingOf(former);

@@ -22,10 +22,10 @@ export type Judgement =
       readonly match: Match | undefined;
       readonly needs: FaultClass;
       /** Whether the time has sufficed to try the milder classes. */
-      readonly hasClass: boolean;
+      readonly isClassKnown: boolean;
       /** As `name=value`. */
       readonly settings: readonly string[];
-      /** Whether the symptom is too frequent to have missed all trials with milder faults by chance. */
+      /** Whether the symptom is frequent enough that the passing trials with milder faults are evidence. */
       readonly isProven: boolean;
     };
 
@@ -53,7 +53,7 @@ export async function judgeFailure(
   if (!result) return { isKnown: true };
   const { match, proven } = result;
   const needs = proven ?? worstClassOf(effectiveFaults(match?.cause ?? cause));
-  const found = { isKnown: false, needs, hasClass: !trials.isOver } as const;
+  const found = { isKnown: false, needs, isClassKnown: !trials.isOver } as const;
   if (match === undefined) return { ...found, match, settings: [], isProven: false };
   for (const { id, symptom, settings, needs: knownClass } of known) {
     if (knownClass !== needs || !explainingKeys(match.cause.symptom).includes(symptom)) continue;

@@ -2,7 +2,7 @@ import { type Cause, dependsOnFaults, effectiveFaults } from './causes.ts';
 import { settingName } from './drawn-settings.ts';
 import { type FaultClass, hasClass, NO_FAULT, severityOf, worstClassOf } from './fault-classes.ts';
 import type { Reduction } from './finding.ts';
-import { classId, findingId } from './finding-id.ts';
+import { classId, documentedId, findingId } from './finding-id.ts';
 import { formerClassOf } from './former-ids.ts';
 import type { KnownFinding } from './known-findings.ts';
 import { broadKey, coveringKeys, explainingKeys, isStaleKind, LOSS, OUTAGE } from './symptoms.ts';
@@ -109,8 +109,7 @@ export class KnownCauses {
   /** The ID of the finding to which a reduction with a cause has led. */
   findingOf(reduction: Reduction): string {
     const cause = reduction.cause!;
-    if (cause.documented !== undefined)
-      return findingId(cause.subject, 'documented', cause.documented.source);
+    if (cause.documented !== undefined) return documentedId(cause.subject, cause.documented.source);
     const entry = this.entryWithIdOf(
       reduction.settings?.length && reduction.of ? { ...cause, formerIds: [] } : cause,
     );

@@ -37,8 +37,8 @@ export interface NeededClass {
 }
 
 /**
- * Any trial with milder faults settles the class, unless another bug may fail in it. With `hasRivals`, such a bug is known, so the worse
- * classes get the chance of a proof first. A power loss always gets it, because it differs so little from a kill.
+ * Any trial with milder faults settles the class, unless another bug may fail in it. With `hasRivals`, such a bug is known, so `proveClass`
+ * tests the worse classes first. It always tests a power loss, because it differs so little from a kill.
  */
 export async function neededClass(
   failing: Scripted,

@@ -4,7 +4,7 @@ import { drawnSettings, settingName, withoutSettings } from './drawn-settings.ts
 import { hasSameClass } from './needed-class.ts';
 import { type Failing, FEW_ATTEMPTS, type Match, type ScriptTrials } from './script-trials.ts';
 
-/** A bug rarely needs more settings. If more remain, the trials without them have probably passed by chance. */
+/** A bug rarely needs more settings. If more remain, the trials without them have probably passed only because their schedules differed. */
 const MAX_SETTINGS = 3;
 
 /** Removes the drawn settings that a failure can do without. It needs the others only if it is frequent with them. */

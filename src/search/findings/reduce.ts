@@ -35,7 +35,7 @@ export async function reduce(failing: Failing, known: KnownCauses, runner: Trial
       whole: match?.whole ?? whole,
       trials: trials.count,
       cause: withClass(reduced, needs, settings),
-      ...(judgement.hasClass && { needs }),
+      ...(judgement.isClassKnown && { needs }),
       settings,
       ...(runner.isOver() && { isUnfinished: true }),
       ...(!judgement.isProven && { isInconclusive: true }),

@@ -18,7 +18,7 @@ import { broadKey, coveringKeys, explainingKeys, symptomsOf } from './symptoms.t
 /** How many further seeds a script gets before it counts as passing. Traced runs take seconds, so they get fewer. */
 const SEEDS = { simulated: 8, traced: 4 };
 
-/** A symptom that shows under this many of those seeds rarely misses all of them by chance. */
+/** A symptom is frequent if this many of those seeds show it. */
 const FREQUENT = { simulated: 4, traced: 3 };
 
 /** The number of attempts for a variation that is unlikely to fail, or that is one of many. */

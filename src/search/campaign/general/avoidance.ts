@@ -99,8 +99,9 @@ export class Avoidance {
     return { single: drawFor(this.runs.single), cluster: drawFor(this.runs.cluster) };
   }
 
-  /** A failure in a run without the faults of the known findings is new for certain. A replay might miss it by chance. */
+  /** A failure in a run without the faults of the known findings needs no replay to show that those are not its cause. */
   private drawKnown(): Avoided {
+    if (this.findings.known.entries.length === 0) return new Map();
     const known = this.findings.all.filter(({ status, faultClass }) => status === 'known' && faultClass);
     if (known.length === 0 || this.random.float() >= WITHOUT_KNOWN) return new Map();
     const keys = explainingKeys(known[this.random.int(known.length)]!.symptom);
