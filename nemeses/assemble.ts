@@ -1,6 +1,6 @@
 import type { Generator } from '../src/core/generator/generator.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import { SITES_NEMESIS } from '../src/core/world/sites.ts';
+import { watchesPrograms } from '../src/core/world/sites.ts';
 import type { Nemesis, NemesisOptions } from './nemesis.ts';
 import { aimedAtEvents } from './shared/events.ts';
 
@@ -14,7 +14,7 @@ export interface Aiming {
 
 /** Whether a guided search may adjust the timing of these nemeses. Trials at sites follow the world's clock, which it would scale. */
 export function canSteer(names: readonly string[]): boolean {
-  return !names.includes(SITES_NEMESIS);
+  return !names.some(watchesPrograms);
 }
 
 /** The faults of one nemesis in a spec test or a function test. In virtual time, some wait for events. */

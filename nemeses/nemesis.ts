@@ -7,7 +7,7 @@ import type { MemberRules } from '../src/core/world/member-rules.ts';
 import type { Nanos } from '../src/core/world/nanos.ts';
 import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import type { Sites, TriedSites } from '../src/core/world/sites.ts';
+import type { NemesisSites } from '../src/core/world/sites.ts';
 import type { SystemModel } from '../src/core/world/system-model.ts';
 import type { NodeGroup, Topology } from '../src/core/world/topology.ts';
 import type { Calls } from './shared/calls.ts';
@@ -41,7 +41,7 @@ export interface NemesisOptions {
   /** Whether faults can be aimed at events, as in virtual time. */
   readonly hasEvents?: boolean | undefined;
   /** Watches the fault sites that programs reach. `tried` has the sites that earlier runs tested. Only in virtual time. */
-  readonly sites?: (Pick<Sites, 'watch'> & { readonly tried: TriedSites }) | undefined;
+  readonly sites?: NemesisSites | undefined;
   /** Present if faults should also aim at calls between hosts, as in a function test in virtual time. */
   readonly calls?: Calls | undefined;
   /** Returns the current leaders. */

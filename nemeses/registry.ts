@@ -11,6 +11,7 @@ import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { reconnect } from './reconnect.ts';
+import { recoveries } from './recoveries/recoveries.ts';
 import { sites } from './sites.ts';
 import { swarm } from './swarm.ts';
 
@@ -25,6 +26,7 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   disk,
   lag,
   churn,
+  recoveries,
   sites,
   membership,
   maintenance,

@@ -1,8 +1,7 @@
 import type { NodeId } from '../../src/core/faults/fault.ts';
-import { cutLinks } from '../../src/core/faults/grudge.ts';
 import type { Nanos } from '../../src/core/world/nanos.ts';
-import { type ClusterView, MAX_REQUESTS, type Repair, repairBy, type Steps } from '../shared/cluster-view.ts';
-import { isolateGroup, split } from '../shared/grudges.ts';
+import { type ClusterView, MAX_REQUESTS, type Repair, type Steps } from '../shared/cluster-view.ts';
+import { isolateGroup } from '../shared/grudges.ts';
 import { lasting } from '../shared/pace.ts';
 import type { Script } from '../shared/script.ts';
 import { isolateLeader, STRIKES, type Strike } from './strikes.ts';
@@ -42,7 +41,10 @@ export class Series {
 
   *play(): Script {
     const { cluster, values } = this;
-    const speedUp = yield* this.slowDown();
+    const speedUp = yield* cluster.slowDown({
+      link: values.slow.includes('links') ? cluster.time(1 / 160, 1 / 40) : 0,
+      sync: values.slow.includes('disks') ? cluster.time(1 / 1_600, 1 / 200) : 0,
+    });
     const end = (yield { wait: 0 }) + lasting(cluster.random, values);
     do {
       // Early strikes need all nodes to be up to date, so they are cheapest while no node is absent.
@@ -53,24 +55,6 @@ export class Series {
     yield* this.serve();
     yield* this.release();
     yield* speedUp();
-  }
-
-  /** Slow links and disks stretch the steps of a protocol, so that faults and operations fall between them. */
-  private *slowDown(): Steps<Repair> {
-    const { cluster } = this;
-    const { slow } = this.values;
-    const { nodes, mayFail } = cluster.options;
-    const link = slow.includes('links') ? cluster.time(1 / 160, 1 / 40) : 0;
-    const sync = slow.includes('disks') ? cluster.time(1 / 1_600, 1 / 200) : 0;
-    cluster.delays = { link, sync };
-    const links = cutLinks(split(nodes.map((node) => [node])));
-    const disks = sync > 0 ? mayFail : [];
-    yield* cluster.slowLinks(links);
-    for (const node of disks) yield { kind: 'disk/slow', node, fsync: sync };
-    return repairBy(
-      ...(link > 0 ? [{ kind: 'network/unshape', links } as const] : []),
-      ...disks.map((node) => ({ kind: 'disk/heal', node }) as const),
-    );
   }
 
   /** Leaves two leaders with conflicting uncommitted entries, and isolates a third while it replicates such entries. */
@@ -138,7 +122,7 @@ export class Series {
     const nodes = cluster.spareBesides(leader, successor);
     for (const node of nodes) cluster.struck.add(node);
     this.absent = { nodes, repair: yield* cluster.cut(isolateGroup(nodes, cluster.options.nodes), 'reset') };
-    return yield* this.workingLeader();
+    return yield* this.cluster.workingLeader();
   }
 
   /** Lets the absent nodes catch up, so that the next strike meets a leader with connections to all nodes. */
@@ -146,16 +130,7 @@ export class Series {
     const hasAbsent = this.absent !== undefined;
     yield* this.release();
     if (hasAbsent) yield { wait: this.cluster.time(1 / 2, 1) };
-    return yield* this.workingLeader();
-  }
-
-  /** Waits until a leader has committed a change. A node that has just returned may force another election first. */
-  private *workingLeader(): Steps<NodeId | undefined> {
-    const { cluster } = this;
-    for (let attempt = 1; ; attempt++) {
-      const current = yield* cluster.nextLeader();
-      if (current === undefined || (yield* cluster.commit(current)) || attempt === 3) return current;
-    }
+    return yield* this.cluster.workingLeader();
   }
 
   /** Deposes a leader, and lets the absent nodes return at the same moment. */

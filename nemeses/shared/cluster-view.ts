@@ -5,6 +5,7 @@ import { logScale } from '../../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 import type { NemesisOptions } from '../nemesis.ts';
+import { split } from './grudges.ts';
 import { trackProcesses } from './processes.ts';
 import type { Move, Script } from './script.ts';
 import { majority } from './targets.ts';
@@ -80,6 +81,12 @@ export class ClusterView {
     this.deposed.add(leader);
   }
 
+  /** Lets a node lead again. Some leaders keep their role across a restart or a partition. */
+  reinstate(node: NodeId): void {
+    this.struck.delete(node);
+    this.deposed.delete(node);
+  }
+
   /** Waits for an active leader. If the system reports none, any active node stands for it once changes succeed. */
   *nextLeader(): Steps<NodeId | undefined> {
     const { primaries, acknowledged = () => 0 } = this.options;
@@ -102,6 +109,14 @@ export class ClusterView {
     const guesses = isWorking() || !this.hasSeenLeader ? this.active : [];
     const candidates = [elected(), claimants, guesses].find((nodes) => nodes.length > 0);
     return candidates && this.random.pick(candidates);
+  }
+
+  /** Waits until a leader has committed a change. A node that has just returned may force another election first. */
+  *workingLeader(): Steps<NodeId | undefined> {
+    for (let attempt = 1; ; attempt++) {
+      const current = yield* this.nextLeader();
+      if (current === undefined || (yield* this.commit(current)) || attempt === 3) return current;
+    }
   }
 
   /** Makes clients of a node send up to `count` operations. */
@@ -161,10 +176,24 @@ export class ClusterView {
     return repairBy(...starts);
   }
 
+  /** Slow links and disks stretch the steps of a protocol, so that faults and operations fall between them. */
+  *slowDown(delays: ClusterView['delays']): Steps<Repair> {
+    const { nodes, mayFail } = this.options;
+    this.delays = delays;
+    const links = delays.link > 0 ? cutLinks(split(nodes.map((node) => [node]))) : [];
+    const disks = delays.sync > 0 ? mayFail : [];
+    yield* this.slowLinks(links);
+    for (const node of disks) yield { kind: 'disk/slow', node, fsync: delays.sync };
+    return repairBy(
+      ...(links.length > 0 ? [{ kind: 'network/unshape', links } as const] : []),
+      ...disks.map((node) => ({ kind: 'disk/heal', node }) as const),
+    );
+  }
+
   /** Gives links the episode's latency. */
   *slowLinks(links: readonly Link[]): Script {
     const base = this.delays.link;
-    if (base > 0)
+    if (base > 0 && links.length > 0)
       yield { kind: 'network/shape', links, policy: { latency: { base, tail: Math.ceil(base / 4) } } };
   }
 

@@ -7,7 +7,7 @@ import { type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import { own } from '../../src/core/world/own.ts';
 import type { AnyParameterValues, Parameter } from '../../src/core/world/parameters.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
-import { SITES_NEMESIS } from '../../src/core/world/sites.ts';
+import { watchesPrograms } from '../../src/core/world/sites.ts';
 import { aimBetweenCalls, type Calls } from './calls.ts';
 
 /** The value of `on` for a fault that is injected at its scheduled time, without waiting for an event. */
@@ -45,11 +45,12 @@ export interface EventOptions {
 }
 
 /** The error message for a real-time run whose nemeses ask for events or sites. */
-export const NO_EVENTS = 'faults can be aimed at events (on) or sites only in virtual time';
+export const NO_EVENTS =
+  'faults can be aimed at events (on), sites or the steps of recoveries only in virtual time';
 
 /** Whether a nemesis or its parameters ask for events or sites, which only virtual time has. */
 export function asksForEvents(name: string, { aimedAt }: AnyParameterValues): boolean {
-  return name === SITES_NEMESIS || (Array.isArray(aimedAt) && aimedAt.some((event) => event !== TIME));
+  return watchesPrograms(name) || (Array.isArray(aimedAt) && aimedAt.some((event) => event !== TIME));
 }
 
 /** Aims the first fault of each episode at an event. The other faults of the episode follow at the same moment. */

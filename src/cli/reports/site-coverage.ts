@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import { isOfRecovery } from '../../core/world/recovery-steps.ts';
 import { cut, sanitizeName, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
@@ -9,17 +10,27 @@ import { type SiteCoverage, SiteTables } from '../../search/explore/site-tables.
 /** Maximum number of untried fault sites that the terminal lists. */
 const MAX_UNTRIED = 5;
 
-/** Formats the coverage of fault sites by the runs of one test. Empty if they watched no sites. */
-export function siteCoverageOfRuns(spec: TestSpec, results: readonly RunResult[], style: Style): string[] {
+/** Formats the steps of recoveries that the runs of one test have tried and, if `showsSites`, their fault sites. Empty if they have neither. */
+export function siteCoverageOfRuns(
+  spec: TestSpec,
+  results: readonly RunResult[],
+  showsSites: boolean | undefined,
+  style: Style,
+): string[] {
   const tables = new SiteTables();
-  for (const result of results) if (result.state === 'judged' && result.sites) tables.add(spec, result.sites);
+  for (const result of results)
+    if (result.state === 'judged' && result.sites)
+      tables.add(
+        spec,
+        result.sites.filter(({ site }) => showsSites || isOfRecovery(site)),
+      );
   const coverage = tables.coverageOf(spec);
   return coverage === undefined ? [] : [formatSiteCoverage(spec.system, coverage, style)];
 }
 
-/** Says at how many of a system's sites a crash was injected, and lists the next sites. */
+/** Says at how many of a system's sites and steps of recoveries a fault was injected, and lists the next sites. */
 export function formatSiteCoverage(system: string, coverage: SiteCoverage, { paint, width }: Style): string {
-  const { reached, crashed, trials, untried, file } = coverage;
+  const { reached, crashed, trials, untried, file, steps } = coverage;
   const headline = `${sanitizeName(system)}: injected a kill or a power loss at ${grouped(crashed)} of ${counted(reached, 'site')}, ${counted(trials, 'trial')} in all`;
   const listed = untried
     .slice(0, MAX_UNTRIED)
@@ -27,5 +38,10 @@ export function formatSiteCoverage(system: string, coverage: SiteCoverage, { pai
   const omitted = untried.length - listed.length;
   const where = file === undefined ? '' : ` in ${sanitizeName(relative('.', file))}`;
   const rest = omitted > 0 ? [`  and ${grouped(omitted)} more${where}`] : [];
-  return [wrap(headline, width), ...[...listed, ...rest].map((line) => paint.dim(line))].join('\n');
+  const sites =
+    reached === 0 ? [] : [wrap(headline, width), ...[...listed, ...rest].map((line) => paint.dim(line))];
+  if (steps === undefined) return sites.join('\n');
+  const recoveries = counted(steps.recoveries, 'recovery');
+  const tried = `${sanitizeName(system)}: injected a fault at ${grouped(steps.tried)} of ${counted(steps.reached, 'step')} of ${recoveries}`;
+  return [wrap(tried, width), ...sites].join('\n');
 }

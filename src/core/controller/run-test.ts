@@ -137,7 +137,9 @@ export function generatorOf(plan: TestPlan, wake: () => void): Generator {
     plan.bursts === undefined
       ? clients
       : pacedClients({ ...plan, bursts: undefined, random: plan.random.fork('recovery') });
-  const continued: Generator = { next: (context) => evenlyPaced.next(context) };
+  const continued: Generator = {
+    next: (context) => (plan.load?.staysSuspended ? { pending: {} } : evenlyPaced.next(context)),
+  };
   const recovery = timeLimit(
     plan.recovery,
     plan.afterHealing ? map(plan.afterHealing, continued) : continued,

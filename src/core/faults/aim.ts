@@ -9,6 +9,8 @@ export const FAULT_EVENTS = {
   any: 'just after a response, a change of a file or a sync',
   call: 'just before a call to another host',
   'between-calls': 'between calls to two different hosts',
+  send: 'just after a message to another node',
+  'caught-up': 'once every node has caught up',
 } as const;
 
 export type FaultEvent = keyof typeof FAULT_EVENTS;

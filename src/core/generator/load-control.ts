@@ -6,8 +6,8 @@ import type { Generator, GeneratorContext } from './generator.ts';
 export interface Load {
   /** Makes up to `count` idle clients of a node begin an operation, in addition to the usual rate. */
   request(node: NodeId, count: number, wanted?: 'read' | 'change'): void;
-  /** Stops the usual operations until the returned function is called, or the faults end. */
-  suspend(): () => void;
+  /** Stops the usual operations until the returned function is called, or until the faults end unless it `outlastsFaults`. */
+  suspend(outlastsFaults?: boolean): () => void;
 }
 
 interface Request extends Pick<GeneratorContext, 'wanted'> {
@@ -18,14 +18,24 @@ interface Request extends Pick<GeneratorContext, 'wanted'> {
 export class LoadControl implements Load {
   private readonly requested: Request[] = [];
   private suspensions = 0;
+  private lastingSuspensions = 0;
 
   request(node: NodeId, count: number, wanted?: Request['wanted']): void {
     for (let i = 0; i < count; i++) this.requested.push({ node, wanted });
   }
 
-  suspend(): () => void {
-    this.suspensions++;
-    return () => void this.suspensions--;
+  suspend(outlastsFaults = false): () => void {
+    const change = (by: number) => {
+      this.suspensions += by;
+      if (outlastsFaults) this.lastingSuspensions += by;
+    };
+    change(1);
+    return () => change(-1);
+  }
+
+  /** Whether the clients stay idle between the healing and the final reads. */
+  get staysSuspended(): boolean {
+    return this.lastingSuspensions > 0;
   }
 
   /** `paced` and `unpaced` are the same workload, with and without its rate. Only `paced` observes events. */

@@ -256,7 +256,7 @@ export function resolveSpec(
     ...(input.script === undefined ? {} : { script: input.script as Script }),
     ...(input.branch === undefined ? {} : { branch: input.branch }),
     ...(input.steering && { steering: input.steering }),
-    // Only the `sites` nemesis reads `triedSites`, and a script replaces all nemeses.
+    // Only nemeses read `triedSites`, and a script replaces all nemeses.
     ...(input.triedSites && input.script === undefined && { triedSites: input.triedSites }),
     ...(input.crash && { crash: input.crash }),
     world,

@@ -2,6 +2,7 @@ import type * as z from 'zod';
 import type { Crash } from '../world/crash-points.ts';
 import type { Trial } from '../world/interleaving.ts';
 import type { Branch, Seed } from '../world/random.ts';
+import { RECOVERIES_NEMESIS } from '../world/recovery-steps.ts';
 import type { TriedSites } from '../world/sites.ts';
 import type { Steering } from '../world/steering.ts';
 import type { SystemModel } from '../world/system-model.ts';
@@ -103,8 +104,13 @@ export function isUnderSwarm({ nemeses }: TestSpec): boolean {
 }
 
 /** Whether a test needs to know of each new leader at once. */
-export function tracksElections({ nemeses, failover }: TestSpec): boolean {
-  return nemeses.some(({ name }) => name === 'churn' || failover !== undefined);
+export function tracksElections(spec: TestSpec): boolean {
+  return deposesLeaders(spec) || (spec.nemeses.length > 0 && spec.failover !== undefined);
+}
+
+/** Whether a nemesis follows the leaders, and leaves even a correct cluster without one for most of the run. */
+export function deposesLeaders({ nemeses }: TestSpec): boolean {
+  return nemeses.some(({ name }) => name === 'churn' || name === RECOVERIES_NEMESIS);
 }
 
 /** Names of the settings whose declarations have these properties. */

@@ -1,6 +1,6 @@
 /** Formats a count with its noun: `1 run`, `12,345 runs`. */
 export function counted(n: number, noun: string): string {
-  return `${grouped(n)} ${noun}${n === 1 ? '' : pluralSuffix(noun)}`;
+  return `${grouped(n)} ${n === 1 ? noun : plural(noun)}`;
 }
 
 /** Describes the progress of interrupted work: `stopped after 3 of 50 seeds`. */
@@ -16,6 +16,6 @@ export function grouped(n: number): string {
   return String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-function pluralSuffix(noun: string): string {
-  return /(s|x|ch)$/.test(noun) ? 'es' : 's';
+function plural(noun: string): string {
+  return /(s|x|ch)$/.test(noun) ? `${noun}es` : `${noun.replace(/(?<=[^aeiou])y$/, 'ie')}s`;
 }

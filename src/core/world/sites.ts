@@ -1,9 +1,15 @@
 import { nameHash } from '../coverage/feature-hash.ts';
 import type { FaultKind, NodeId } from '../faults/fault.ts';
 import type { Nanos } from './nanos.ts';
+import { RECOVERIES_NEMESIS, type StepCounts } from './recovery-steps.ts';
 
 /** The name of the nemesis that injects faults at sites. */
 export const SITES_NEMESIS = 'sites';
+
+/** Whether a nemesis reacts to what programs do, which only virtual time can show, and no log of the plan records. */
+export function watchesPrograms(nemesis: string): boolean {
+  return nemesis === SITES_NEMESIS || nemesis === RECOVERIES_NEMESIS;
+}
 
 /** The faults that are tried at each site, in the order of the digits in `TriedSites`. Append only, since stored specs depend on it. */
 export const SITE_FAULTS = [
@@ -61,6 +67,10 @@ export interface Sites {
   watch(watcher: SiteWatcher): () => void;
   /** Sets the function that is called while a thread is held. The thread continues unless that function injects a fault at its site. */
   onHold(wake: () => void): void;
+  /** Counts a node's syncs, renames and sends in `counts`, until `stop` is called. */
+  countSteps(node: NodeId): { readonly counts: StepCounts; stop(): void };
+  /** Adds a site that a nemesis has identified to the run's visits, with a trial if `kind` is given. */
+  note(site: SiteIdentity, kind?: SiteFault): void;
 }
 
 /**
@@ -106,9 +116,24 @@ export function isRare(count: number, mostFrequent = 0): boolean {
   return count <= 4 || 3 * count <= 2 * mostFrequent;
 }
 
+/** The sites as a nemesis sees them, with the trials of earlier runs. */
+export interface NemesisSites extends Omit<Sites, 'onHold'> {
+  readonly tried: TriedSites;
+}
+
 /** Builds the value of `NemesisOptions.sites`. */
-export function sitesOf({ sites }: { readonly sites?: Sites }, tried: TriedSites = {}) {
-  return sites && { watch: (watcher: SiteWatcher) => sites.watch(watcher), tried };
+export function sitesOf(
+  { sites }: { readonly sites?: Sites },
+  tried: TriedSites = {},
+): NemesisSites | undefined {
+  return (
+    sites && {
+      watch: (watcher) => sites.watch(watcher),
+      countSteps: (node) => sites.countSteps(node),
+      note: (site, kind) => sites.note(site, kind),
+      tried,
+    }
+  );
 }
 
 /**

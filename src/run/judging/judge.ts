@@ -24,7 +24,7 @@ import { withDurabilityHints, withHints } from '../../core/spec/hints.ts';
 import type { LastOutput, Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import { beyondAssumptions, type ResolvedSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
-import { inStoredOrder, type TestSpec } from '../../core/spec/test-spec.ts';
+import { deposesLeaders, inStoredOrder, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { OpenQuestion } from '../../core/spec/variation.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
 import { deploy } from '../../core/world/deploy.ts';
@@ -149,9 +149,8 @@ function minSuccessRate({ spec, servers }: SystemTest): number {
   if (script?.operations !== undefined) return 0;
   // Steered faults leave the system little time to serve requests. The search's unsteered runs check the success rate.
   if (steering !== undefined) return 0;
-  // Churn leaves a correct cluster without a leader for most of the run.
-  if (nemeses.some(({ name }) => name === 'churn')) return LEAST_SHARE_UNDER_CHURN;
-  // So do combined faults that each outlast a failover, as a campaign draws them.
+  if (deposesLeaders(spec)) return LEAST_SHARE_UNDER_CHURN;
+  // Combined faults that each outlast a failover, as a campaign draws them, also leave the cluster without a leader.
   if (failover !== undefined && nemeses.length > 1) return LEAST_SHARE_UNDER_CHURN;
   return servers ? LEAST_SHARE_OF_SERVERS : LEAST_SHARE;
 }

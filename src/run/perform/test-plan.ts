@@ -109,7 +109,7 @@ export function planFor(
 function throughClientNodes(load: Load, nodes: readonly NodeId[]): Load {
   let turn = 0;
   return {
-    suspend: () => load.suspend(),
+    suspend: (outlastsFaults) => load.suspend(outlastsFaults),
     request: (node, ...rest) =>
       load.request(nodes.includes(node) ? node : nodes[turn++ % nodes.length]!, ...rest),
   };

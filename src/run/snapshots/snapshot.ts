@@ -5,7 +5,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { tracksElections } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
-import { SITES_NEMESIS } from '../../core/world/sites.ts';
+import { watchesPrograms } from '../../core/world/sites.ts';
 import type { World } from '../../core/world/world.ts';
 import { faultKindsOf, upgradeTargetsOf } from '../perform/fault-kinds.ts';
 import { bootSeedOf } from './boot.ts';
@@ -73,8 +73,7 @@ export function agreedCalls(resolved: SystemTest, { key, seed, nodes, calls }: P
   const { spec } = resolved;
   if (key !== worldKeyOf(resolved) || (seed !== null && seed !== String(spec.seed))) return -1;
   if (calls.length === 0) return 0;
-  // The `sites` nemesis reacts to visited sites, which the plan log does not record, so it cannot be replayed.
-  if (spec.script === undefined && spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return -1;
+  if (spec.script === undefined && spec.nemeses.some(({ name }) => watchesPrograms(name))) return -1;
   // A stub world is enough, because a replayed plan reads only its nodes.
   return replayPlan(resolved, randomOf(spec.seed), calls, { nodes } as World).agreed;
 }

@@ -50,6 +50,8 @@ export function withoutReference(world: World): World {
       sites: {
         watch: (watcher) => sites.watch((site, node, now) => node !== REFERENCE && watcher(site, node, now)),
         onHold: (wake) => sites.onHold(wake),
+        countSteps: (node) => sites.countSteps(node),
+        note: (site, kind) => sites.note(site, kind),
       },
     }),
   };

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
+import { isOfRecovery, RECOVERIES_NEMESIS, recoveryOf } from '../../core/world/recovery-steps.ts';
 import {
   groupKeysOf,
   isRare,
@@ -9,6 +10,7 @@ import {
   SITES_NEMESIS,
   type SiteIdentity,
   type SiteVisits,
+  type TriedSites,
   trialsByKind,
 } from '../../core/world/sites.ts';
 import { SiteFile } from '../../store/site-file.ts';
@@ -34,6 +36,8 @@ export interface SiteCoverage {
   readonly lastNew: number;
   /** The file that holds the table, if it is stored. */
   readonly file: string | undefined;
+  /** The steps of recoveries that the `recoveries` nemesis has listed, and those at which a fault has struck. */
+  readonly steps?: { readonly reached: number; readonly tried: number; readonly recoveries: number };
 }
 
 interface Row {
@@ -64,39 +68,25 @@ export class SiteTables {
     this.store = store;
   }
 
-  /** Adds the trial counts to a spec as `triedSites`, if its run may inject faults at sites. */
+  /** Adds the trial counts to a spec as `triedSites`, if its run may inject faults at sites or at the steps of recoveries. */
   inform(spec: TestSpec): TestSpec {
-    if (!isFunctionTest(spec) && !spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return spec;
-    const { sites } = this.tableOf(spec);
-    if (sites.size === 0) return spec;
-    const mostRuns = Math.max(...[...sites.values()].map(({ runs }) => runs));
-    // Each count becomes one digit. Long campaigns scale the trials down, since only their relative sizes matter.
-    const mostTrials = [...sites.values()].map(({ trials }) => Math.max(...trials));
-    const scale = Math.max(1, median(mostTrials.filter((count) => count > 0)) / 2);
-    const digitsOf = (counts: readonly number[], divisor = 1) =>
-      counts.map((count) => Math.min(9, Math.ceil(count / divisor))).join('');
-    const triedSites: Record<string, string> = {};
-    const groups = new Map<string, readonly number[]>();
-    for (const { site, trials, runs } of sites.values()) {
-      triedSites[site.id] = digitsOf(trials, scale) + (isRare(runs, mostRuns) ? 'r' : '');
-      for (const key of groupKeysOf(site).concat(site.origin?.line ?? []))
-        groups.set(
-          key,
-          trials.map((count, i) => Math.sign(count) + (groups.get(key)?.[i] ?? 0)),
-        );
-    }
-    for (const [key, counts] of groups)
-      if (counts.some((count) => count > 0)) triedSites[key] = digitsOf(counts);
-    return { ...spec, triedSites };
+    const has = (nemesis: string) => spec.nemeses.some(({ name }) => name === nemesis);
+    const rowsOf = (isStep: boolean) =>
+      [...this.tableOf(spec).sites.values()].filter(({ site }) => isOfRecovery(site) === isStep);
+    const triedSites = {
+      ...((isFunctionTest(spec) || has(SITES_NEMESIS)) && trialsAtSites(rowsOf(false))),
+      ...(has(RECOVERIES_NEMESIS) && trialsAtSteps(rowsOf(true))),
+    };
+    return Object.keys(triedSites).length === 0 ? spec : { ...spec, triedSites };
   }
 
   /** Records the sites that a run visited. `at` is when the run ended, in ms since the campaign began. */
   add(spec: TestSpec, visits: SiteVisits, at = 0): void {
     const table = this.tableOf(spec);
     for (const { site, trials } of visits) {
-      if (!table.sites.has(site.name) && table.sites.size < MAX_SITES) {
+      if (!table.sites.has(site.name) && (table.sites.size < MAX_SITES || isOfRecovery(site))) {
         table.sites.set(site.name, { site, trials: SITE_FAULTS.map(() => 0), runs: 0, idle: 0 });
-        table.lastNew = at;
+        if (!isOfRecovery(site)) table.lastNew = at;
       }
       const row = table.sites.get(site.name);
       if (row === undefined) continue;
@@ -127,8 +117,10 @@ export class SiteTables {
   /** Summarizes the site coverage of a program. Returns undefined if none of its runs has watched sites. */
   coverageOf(spec: TestSpec): SiteCoverage | undefined {
     const table = this.tables.get(tableName(spec));
-    const reached = [...(table?.sites.values() ?? [])].filter(({ idle }) => idle === 0);
-    if (table === undefined || reached.length === 0) return undefined;
+    const rows = [...(table?.sites.values() ?? [])].filter(({ idle }) => idle === 0);
+    if (table === undefined || rows.length === 0) return undefined;
+    const reached = rows.filter(({ site }) => !isOfRecovery(site));
+    const steps = rows.filter(({ site }) => recoveryOf(site) !== undefined);
     const untried = untriedInOrder(reached);
     return {
       reached: reached.length,
@@ -137,6 +129,13 @@ export class SiteTables {
       untried,
       lastNew: table.lastNew,
       file: table.file?.path,
+      ...(steps.length > 0 && {
+        steps: {
+          reached: steps.length,
+          tried: steps.filter(({ trials }) => trials.some((count) => count > 0)).length,
+          recoveries: new Set(steps.map(({ site }) => recoveryOf(site))).size,
+        },
+      }),
     };
   }
 
@@ -158,6 +157,39 @@ export class SiteTables {
     }
     return table;
   }
+}
+
+function trialsAtSites(rows: readonly Row[]): TriedSites {
+  const mostRuns = Math.max(...rows.map(({ runs }) => runs));
+  const scale = scaleOf(rows);
+  const triedSites: Record<string, string> = {};
+  const groups = new Map<string, readonly number[]>();
+  for (const { site, trials, runs } of rows) {
+    triedSites[site.id] = digitsOf(trials, scale) + (isRare(runs, mostRuns) ? 'r' : '');
+    for (const key of groupKeysOf(site).concat(site.origin?.line ?? []))
+      groups.set(
+        key,
+        trials.map((count, i) => Math.sign(count) + (groups.get(key)?.[i] ?? 0)),
+      );
+  }
+  for (const [key, counts] of groups)
+    if (counts.some((count) => count > 0)) triedSites[key] = digitsOf(counts);
+  return triedSites;
+}
+
+function trialsAtSteps(rows: readonly Row[]): TriedSites {
+  const scale = scaleOf(rows);
+  return Object.fromEntries(rows.map(({ site, trials }) => [site.id, digitsOf(trials, scale)]));
+}
+
+/** Each count becomes one digit. Long campaigns scale the trials down, since only their relative sizes matter. */
+function scaleOf(rows: readonly Row[]): number {
+  const mostTrials = rows.map(({ trials }) => Math.max(...trials));
+  return Math.max(1, median(mostTrials.filter((count) => count > 0)) / 2);
+}
+
+function digitsOf(counts: readonly number[], divisor = 1): string {
+  return counts.map((count) => Math.min(9, Math.ceil(count / divisor))).join('');
 }
 
 /** Names the sites without a crash: one site for each untried source line, then the other call stacks, and then the same for dependencies. */

@@ -2,6 +2,7 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { type Field, KINDS } from '../../core/faults/kinds.ts';
 import { nodesOf, type ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { Script, ScriptedFault } from '../../core/spec/script.ts';
+import { deposesLeaders } from '../../core/spec/test-spec.ts';
 
 /** Maps nodes to the nodes that take their places. */
 export type Exchange = ReadonlyMap<NodeId, NodeId>;
@@ -15,7 +16,7 @@ export function equivalentNodes(resolved: ResolvedSpec, leaderChanges = 0): Node
   const { spec, liveness } = resolved;
   const elects =
     leaderChanges > 0 ||
-    spec.nemeses.some(({ name }) => name === 'churn') ||
+    deposesLeaders(spec) ||
     liveness.some(({ property }) => property === 'majority-progress');
   const text = JSON.stringify([spec.systemParameters, spec.workloadParameters, spec.nemeses]);
   const wordsOf = (some: string): string => ` ${some.replace(/\W+/g, ' ')} `;

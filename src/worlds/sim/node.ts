@@ -158,6 +158,7 @@ export class NodeProcess implements NodeContext<unknown> {
     const sender = this.node.index;
     this.scheduleDelivery(receiver, message, network.arrival(sender, receiver, now, message));
     this.sim.machines.sites.noteSend(this.id, message);
+    this.node.traffic.noteSend(this.sim.nodeIds[receiver]!);
     const duplicateAt = network.secondArrival(sender, receiver, now);
     if (duplicateAt !== LOST) this.scheduleDelivery(receiver, message, duplicateAt);
   }

@@ -66,6 +66,8 @@ export class Traffic {
   /** Like `observers` and `isHolding`, for the calls that the machine makes. */
   readonly callObservers = new Set<CallObserver>();
   isHoldingCalls = false;
+  /** Called in the middle of each send to a machine, with its name. */
+  readonly sendObservers = new Set<(peer: NodeId) => void>();
   /** Called before each change of a file. Returns true to hold the call. */
   fileGate: ((call: FileCall) => boolean) | null = null;
   /** Like `fileGate`, but also for reads and locks. It is not called while `fileGate` is set. */
@@ -85,6 +87,10 @@ export class Traffic {
 
   notify(event: TrafficEvent): void {
     for (const observer of this.observers) observer(event);
+  }
+
+  noteSend(peer: NodeId): void {
+    for (const observer of this.sendObservers) observer(peer);
   }
 
   peersSince(time: Nanos): NodeId[] {

@@ -125,7 +125,9 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
         return perform(sim, fault);
       };
       if (fault.site !== undefined) return performAtSite(sim, fault, fault.site, strike);
-      return fault.on === undefined ? perform(sim, fault) : performAimed(sim, fault, fault.on, strike);
+      // A world of servers has already waited for its nodes to catch up.
+      if (fault.on === undefined || fault.on === 'caught-up') return perform(sim, fault);
+      return performAimed(sim, fault, fault.on, strike);
     },
     crashSites: (onStep, namesSites) => crashSitesOf(sim, onStep, namesSites),
     peersOf: (node, within) => sim.machines.get(node)?.traffic.peersSince(sim.now - within) ?? [],

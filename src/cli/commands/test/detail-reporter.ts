@@ -31,9 +31,14 @@ export function detailReporter(
     onEnd([test], store) {
       const { results, descriptions } = test!;
       if (results.some(hasTrials)) return printFindings(test!, terminal);
+      for (const text of siteCoverageOfRuns(
+        resolved.spec,
+        results,
+        flags.explore && seeds.length > 1,
+        terminal,
+      ))
+        terminal.out(`${text}\n`);
       if (seeds.length > 1) {
-        if (flags.explore)
-          for (const text of siteCoverageOfRuns(resolved.spec, results, terminal)) terminal.out(`${text}\n`);
         terminal.out(formatManyRuns(results, seeds.length, descriptions, terminal));
         showServers(results, terminal);
         return;

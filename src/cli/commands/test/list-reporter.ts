@@ -32,8 +32,8 @@ export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, term
         for (const note of verdict?.valid === true ? verdict.notes! : [])
           terminal.out(terminal.paint.dim(wrap(`${seed}${note}`, terminal.width, '    ')));
       }
-      if (flags.explore)
-        for (const text of siteCoverageOfRuns(resolved.spec, results, terminal)) terminal.out(text);
+      for (const text of siteCoverageOfRuns(resolved.spec, results, flags.explore, terminal))
+        terminal.out(text);
       // Show the output of only one run, since the output of all seeds would hide the results: that of the first failure, if there is one.
       // Show none for `--explore`, whose runs cannot be replayed from their seeds.
       const judged = results.filter((result) => result.state === 'judged');

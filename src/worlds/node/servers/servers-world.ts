@@ -6,7 +6,13 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { StartError, UnsupportedStartError } from '../../../core/errors/start-error.ts';
 import type { Aim } from '../../../core/faults/aim.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
-import { CLIENTS, isMaintenance, type MaintenanceFault, type NodeId } from '../../../core/faults/fault.ts';
+import {
+  CLIENTS,
+  type Fault,
+  isMaintenance,
+  type MaintenanceFault,
+  type NodeId,
+} from '../../../core/faults/fault.ts';
 import { extendToNeighbour } from '../../../core/faults/other-links.ts';
 import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import { ClientProgramError } from '../../../core/world/client-program.ts';
@@ -34,7 +40,7 @@ import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import { clockJumpOf, linkFault } from '../../servers/shutdown-world.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
-import { performAimed, performAtSite } from '../../sim/faults/aimed-faults.ts';
+import { performAimed, performAtSite, untilCaughtUp } from '../../sim/faults/aimed-faults.ts';
 import { effectOf, healAll } from '../../sim/faults/inject.ts';
 import { type HostsOfRun, scheduleHalt } from '../../sim/moments/halt.ts';
 import { Simulation } from '../../sim/simulation.ts';
@@ -200,6 +206,7 @@ class ServersRun {
       client: (process, stream) => control.client(process, stream),
       changesMembers: options.deployment.members !== undefined,
     });
+    const health = this.health();
     return {
       ...world,
       can: (fault) => fault.startsWith('maintenance/') || world.can(fault),
@@ -211,8 +218,9 @@ class ServersRun {
         this.serverListener = listener;
       },
       primaries: () => this.leaders,
-      health: this.health(),
-      inject: async (fault) => {
+      health,
+      inject: async (fault: Fault & Aim) => {
+        if (fault.on === 'caught-up') await untilCaughtUp(sim, health, fault);
         diskFaults.inject(fault);
         this.clockJumps += clockJumpOf(fault);
         this.tracker?.noteFault();
@@ -297,7 +305,8 @@ class ServersRun {
     const { sim, control } = this;
     if (sim.isSpared) return LEFT_OUT;
     if (fault.site !== undefined) await performAtSite(sim, fault, fault.site, () => {});
-    else if (fault.on !== undefined) await performAimed(sim, fault, fault.on, () => {});
+    else if (fault.on !== undefined && fault.on !== 'caught-up')
+      await performAimed(sim, fault, fault.on, () => {});
     const outcome = await control.ask((remote, done) => remote.maintain(JSON.stringify(fault), done));
     sim.tracer?.injected(fault, outcome);
     return outcome;

@@ -9,14 +9,18 @@ import {
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { findFaultDeclaration } from '../../../core/faults/kinds.ts';
 import { callPattern } from '../../../core/world/call-pattern.ts';
+import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
+import type { ServerHealth } from '../../../core/world/world.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
 import type { Call } from '../traffic.ts';
 import { disturbCall, includesLink, placeOf } from './call-faults.ts';
-import { isAimedAt, type MachineEvent, observeCalls, observeMachine } from './machine-events.ts';
+import { isAimedAt, observeCalls, observeMachine, observeSends } from './machine-events.ts';
 
 /** A fault that is aimed at one of these events holds back the machine's responses until it has been injected. */
 const BEFORE_RESPONSES: readonly FaultEvent[] = ['before-response', 'after-sync'];
+
+const FIRST_POLL: Nanos = 50 * MILLISECOND;
 
 /** For each event that the test aimed faults at, whether the event occurred in time at least once. */
 const eventHits = new WeakMap<Simulation, Map<FaultEvent, boolean>>();
@@ -56,8 +60,8 @@ export function performAimed(
       deadline.wake = null;
       return true;
     };
-    const onEvent = (machine: Machine, event: MachineEvent) => {
-      if (!isAimedAt(on, event) || !isHit()) return;
+    const onEvent = (machine: Machine) => {
+      if (!isHit()) return;
       machine.traffic.isHolding = BEFORE_RESPONSES.includes(on);
       sim.machines.afterCall(() => strike(machine));
     };
@@ -85,9 +89,10 @@ export function performAimed(
     };
     const stop = sim.machines.watch((machine) => {
       if (!targets.has(machine.id)) return () => {};
-      return isAimedAtCall({ on })
-        ? observeCalls(machine, (call, previous) => onCall(machine, call, previous))
-        : observeMachine(machine, (event) => onEvent(machine, event));
+      if (isAimedAtCall({ on }))
+        return observeCalls(machine, (call, previous) => onCall(machine, call, previous));
+      if (on === 'send') return observeSends(machine, () => onEvent(machine));
+      return observeMachine(machine, (event) => isAimedAt(on, event) && onEvent(machine));
     });
     const deadline = sim.at(sim.now + within, () => {
       stop();
@@ -98,6 +103,17 @@ export function performAimed(
 
 function withPlace(outcome: unknown, place: object): object {
   return typeof outcome === 'string' ? { outcome, ...place } : { ...(outcome as object), ...place };
+}
+
+/** Polls the deployment's `caughtUp` until every node passes, or until the fault's deadline. Without `caughtUp`, it returns at once. */
+export async function untilCaughtUp(
+  sim: Simulation,
+  { laggards }: Pick<ServerHealth, 'laggards'>,
+  { within = DEFAULT_TRIGGER_WAIT }: Aim,
+): Promise<void> {
+  const deadline = sim.now + within;
+  for (let pause = FIRST_POLL; laggards && (await laggards()).length > 0 && sim.now < deadline; pause *= 2)
+    await new Promise<void>((resolve) => sim.wakeAt(Math.min(deadline, sim.now + pause), resolve));
 }
 
 /** Waits until a thread reaches the fault's site, and calls `inject`. At the deadline, the fault is injected anyway. */

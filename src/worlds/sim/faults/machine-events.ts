@@ -1,4 +1,5 @@
 import type { FaultEvent } from '../../../core/faults/aim.ts';
+import { CLIENTS, type NodeId } from '../../../core/faults/fault.ts';
 import type { DiskEvent } from '../../../core/faults/storage/disk-event.ts';
 import type { Machine } from '../machine.ts';
 import type { CallObserver, TrafficEvent } from '../traffic.ts';
@@ -22,6 +23,15 @@ export function observeMachine(
 export function observeCalls({ traffic }: Machine, observer: CallObserver): () => void {
   traffic.callObservers.add(observer);
   return () => void traffic.callObservers.delete(observer);
+}
+
+/** Observes the messages that a machine sends to other nodes. Returns a function that stops observing. */
+export function observeSends({ id, traffic }: Machine, observer: () => void): () => void {
+  const onSend = (peer: NodeId) => {
+    if (peer !== id && peer !== CLIENTS) observer();
+  };
+  traffic.sendObservers.add(onSend);
+  return () => void traffic.sendObservers.delete(onSend);
 }
 
 /** Whether this event triggers a fault that is aimed at `on`. */

@@ -1,6 +1,7 @@
 import { messageHash, mix, nameHash } from '../../../core/coverage/feature-hash.ts';
 import type { FaultKind, NodeId } from '../../../core/faults/fault.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
+import type { StepCounts } from '../../../core/world/recovery-steps.ts';
 import {
   describeAction,
   filePattern,
@@ -8,12 +9,13 @@ import {
   SITE_FAULTS,
   type Site,
   type SiteFault,
+  type SiteIdentity,
   type Sites,
   type SiteVisits,
   type SiteWatcher,
 } from '../../../core/world/sites.ts';
 import type { Machine } from '../machine.ts';
-import { observeMachine } from './machine-events.ts';
+import { observeMachine, observeSends } from './machine-events.ts';
 
 /** A traced thread that is stopped before its call. */
 export interface HeldCall {
@@ -52,7 +54,7 @@ export class SiteHub implements Sites {
   private readonly clock: Clock;
   private readonly watchers = new Set<SiteWatcher>();
   /** By the name of the site. */
-  private readonly reached = new Map<string, { readonly site: Site; readonly trials: number[] }>();
+  private readonly reached = new Map<string, { readonly site: SiteIdentity; readonly trials: number[] }>();
   private readonly traced = new Set<NodeId>();
   /** For each site without a traced call, the node that reached it first. */
   private readonly firstSimulated = new Map<string, NodeId>();
@@ -91,6 +93,28 @@ export class SiteHub implements Sites {
     this.wake = wake;
   }
 
+  countSteps(node: NodeId): { readonly counts: StepCounts; stop(): void } {
+    const counts = { sync: 0, rename: 0, send: 0 };
+    const stop = this.machines.watch((machine) => {
+      if (machine.id !== node) return () => {};
+      const stopSends = observeSends(machine, () => counts.send++);
+      const stopFiles = observeMachine(machine, ({ call }) => {
+        if (call === 'sync' || call === 'rename') counts[call]++;
+      });
+      return () => {
+        stopSends();
+        stopFiles();
+      };
+    });
+    return { counts, stop };
+  }
+
+  note(site: SiteIdentity, kind?: FaultKind): void {
+    if (!this.reached.has(site.name)) this.reached.set(site.name, { site, trials: SITE_FAULTS.map(() => 0) });
+    const index = SITE_FAULTS.indexOf(kind as SiteFault);
+    if (index >= 0) this.reached.get(site.name)!.trials[index]!++;
+  }
+
   /** Calls `strike` when a node is at the named site, which may be now. Returns a function that stops waiting. */
   await(name: string, isTarget: (node: NodeId) => boolean, strike: () => void): () => void {
     const matches = (site: Site, node: NodeId) => site.name === name && isTarget(node);
@@ -112,7 +136,7 @@ export class SiteHub implements Sites {
     if (call !== undefined && !this.traced.has(node)) this.noteTraced(node);
     if (!this.reached.has(site.name)) {
       if (call === undefined) this.firstSimulated.set(site.name, node);
-      this.reached.set(site.name, { site, trials: SITE_FAULTS.map(() => 0) });
+      this.note(site);
     }
     this.clock.coverage?.noteSite(this.clock.now, site);
     if (this.hold !== null) return false;
@@ -143,8 +167,7 @@ export class SiteHub implements Sites {
   /** Counts a fault at the site of the current hold. An I/O error also fails the held call. */
   noteTrial(kind: FaultKind): void {
     const { site, call } = this.hold!;
-    const index = SITE_FAULTS.indexOf(kind as SiteFault);
-    if (index >= 0) this.reached.get(site.name)!.trials[index]!++;
+    this.note(site, kind);
     if (kind === 'disk/eio') call?.fail();
   }
 

@@ -199,8 +199,10 @@ export class NetworkStack implements Callee, Receiver {
       return null;
     }
     const receiver = this.routeTo(remote.address);
-    if (receiver !== undefined) sendDatagram(this.wires, from, receiver, remote, bytes);
-    return receiver !== undefined || isNearby(remote.address) ? null : 'ENETUNREACH';
+    if (receiver === undefined) return isNearby(remote.address) ? null : 'ENETUNREACH';
+    sendDatagram(this.wires, from, receiver, remote, bytes);
+    this.traffic.noteSend(receiver.name);
+    return null;
   }
 
   release({ claim }: DatagramSocket): void {

@@ -188,6 +188,8 @@ export class StreamSocket implements End {
     if (!this.isOpen || this.finSent) return 'EPIPE';
     if (this.isServerSide && bytes.length > 0) this.noteResponse(this.outgoing, bytes);
     if (this.isClientSide && bytes.length > 0) this.noteCall(this.outgoing, bytes);
+    if ((this.isServerSide || this.isClientSide) && bytes.length > 0)
+      this.host.traffic.noteSend(this.outgoing.receiver);
     for (const tap of this.taps) tap.onWrite?.(bytes.subarray(0, this.outgoing.room));
     return this.outgoing.write(bytes);
   }
