@@ -5,6 +5,7 @@ import { withWholeHistoryIndices } from '../renumbered.ts';
 import { type Intervals, intervalsOf } from './intervals.ts';
 import { screenModel } from './model-screen.ts';
 import { type ModelName, namedModel } from './models/named.ts';
+import { withNullRejection } from './null-rejection.ts';
 import { screenRegisters } from './register/screen.ts';
 import type { ScreeningResults } from './screened.ts';
 import { searchAll } from './search/schedule.ts';
@@ -49,7 +50,8 @@ export function linearizable<S = unknown>({
           ? screenRegisters(intervals, initial)
           : screenModel(intervals, withModelDefaults(chosen, history));
       const compared = comparedIn(intervals, typeof model === 'string' ? UPDATES : []);
-      return { ...conclude(intervals, screened, budget), compared };
+      const verdict = { ...conclude(intervals, screened, budget), compared };
+      return typeof model === 'string' ? verdict : withNullRejection(verdict, model, history);
     },
     online() {
       return new PeriodicChecker(this, 'key');

@@ -8,6 +8,7 @@ import type { Budget, Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { joined, phrase } from '../history/phrase.ts';
 import { type ModelName, namedModel } from '../linearizable/models/named.ts';
+import { withNullRejection } from '../linearizable/null-rejection.ts';
 import { type OwnModel, withModelDefaults } from '../linearizable/user-model.ts';
 import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { illegalCore } from './core.ts';
@@ -34,7 +35,7 @@ export function sequential<S = unknown>({
 }: SequentialOptions<S> = {}): Checker {
   const chosen =
     typeof model === 'string' ? namedModel(model, values.initial ?? null, values.initialKeys) : model;
-  if (chosen !== undefined) return { ...sequentialObjects(chosen), selectsValues: typeof model !== 'string' };
+  if (chosen !== undefined) return sequentialObjects(chosen, typeof model !== 'string');
   const registers: SessionModel = {
     name: 'sequential',
     about:
@@ -56,11 +57,15 @@ export function sequential<S = unknown>({
   return sessionChecker(registers, values);
 }
 
-function sequentialObjects<S>(model: OwnModel<S>): Checker {
+function sequentialObjects<S>(model: OwnModel<S>, isOwn: boolean): Checker {
   return {
     name: 'sequential',
     about: `sequential consistency of a ${model.name ?? 'model'}: one total order that respects process order explains all results`,
-    check: (history, { budget }) => checkWithModel(history, withModelDefaults(model, history), budget),
+    selectsValues: isOwn,
+    check(history, { budget }) {
+      const verdict = checkWithModel(history, withModelDefaults(model, history), budget);
+      return isOwn ? withNullRejection(verdict, model, history) : verdict;
+    },
   };
 }
 

@@ -9,7 +9,7 @@ import { sequential } from '../../../checkers/sequential/sequential.ts';
 import { fuzz } from '../../effort.ts';
 import { isSequential } from '../causal/definitions.ts';
 import { causalStore, historyOfSmall, smallRegisters } from '../causal/random-registers.ts';
-import { check, historyWith } from '../story.ts';
+import { check, historyWith, type StoryOp } from '../story.ts';
 
 /** A register as a user writes it, who thinks neither of unknown outcomes nor of equal states. */
 const register = {
@@ -174,4 +174,51 @@ test('a model that mutates its state only for a guessed result is rejected too',
   model.hash!(state);
   const operation = { f: 'take', argument: null, result: undefined, outcome: 'info' } as const;
   expect(() => model.step(state, operation as ModelOperation)).toThrow('must return a new one');
+});
+
+type Step = (state: unknown, operation: ModelOperation) => unknown;
+const takes = [1, 2, 2, 3].map((result, process) => ({ process, f: 'take', result }));
+const next: Step = (n, { result }) => (result === Number(n) + 1 ? result : null);
+const acquires = [0, 1].map((process) => ({ process, f: 'acquire' }));
+
+test.each<[string, object, StoryOp[]]>([
+  ['a counter', { init: () => 0, step: next }, takes],
+  ['a counter with `equal`', { init: () => 0, step: next, equal: Object.is }, takes],
+  [
+    'a counter whose other function returns undefined',
+    {
+      init: () => 0,
+      step: ((n, op) => (op.f === 'take' ? next(n, op) : op.result === 0 ? n : undefined)) as Step,
+    },
+    [{ process: 9, f: 'peek', result: 0 }, ...takes],
+  ],
+  [
+    'a lock that starts as null',
+    { init: () => null, step: ((holder, { process }) => (holder === null ? process : null)) as Step },
+    acquires,
+  ],
+  ['a boolean lock', { init: () => false, step: ((isHeld) => !isHeld) as Step }, acquires],
+])('%s cannot pass by rejecting with null or false', (_, fields, operations) => {
+  const model = fields as typeof register;
+  for (const checker of [linearizable({ model }), sequential({ model })])
+    expect(check(checker, historyWith(...operations)).vacuous).toEqual([
+      expect.stringContaining('return undefined to reject'),
+    ]);
+});
+
+test('null is a legitimate state of a register and of a lock', () => {
+  const lock = {
+    init: () => null as unknown,
+    step(holder: unknown, { f, process }: ModelOperation) {
+      if (f === 'release') return null;
+      return holder === null ? process : undefined;
+    },
+  };
+  const locking = historyWith({ process: 0, f: 'acquire' }, { process: 0, f: 'release' });
+  const clearing = historyWith(
+    { process: 0, f: 'write', argument: null },
+    { process: 0, f: 'read', result: null },
+  );
+  expect(check(linearizable({ model: lock }), locking)).toMatchObject({ valid: true, vacuous: [] });
+  expect(check(linearizable({ model: register }), clearing)).toMatchObject({ valid: true, vacuous: [] });
 });
