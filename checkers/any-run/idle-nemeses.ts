@@ -10,16 +10,18 @@ export interface DeclaredNemesis {
   readonly kinds: ReadonlySet<string>;
 }
 
-/** Returns a blind spot for each nemesis that injected no fault. */
+/** Returns a blind spot for each nemesis that injected no fault, even if it tried. */
 export function idleNemeses(history: History, nemeses: readonly DeclaredNemesis[]): BlindSpot[] {
   const { spans, refused } = faultsOf(history);
-  const attempted = new Set([...spans.map(({ kind }) => kind), ...refused.keys()]);
+  const injected = new Set<string>(spans.map(({ kind }) => kind));
   const idle = nemeses.filter(
-    ({ kinds }) => kinds.size > 0 && ![...kinds].some((kind) => attempted.has(kind)),
+    ({ kinds }) => kinds.size > 0 && ![...kinds].some((kind) => injected.has(kind)),
   );
-  return [...new Set(idle.map(({ name }) => name))].map((name) =>
-    blindSpot(`idle-nemesis:${name}`, `the ${name} nemesis injected no fault`),
-  );
+  return [...new Map(idle.map(({ name, kinds }) => [name, kinds]))].map(([name, kinds]) => {
+    const [, error] = [...refused].find(([kind]) => kinds.has(kind)) ?? [];
+    const text = `the ${name} nemesis injected no fault`;
+    return blindSpot(`idle-nemesis:${name}`, error === undefined ? text : `${text}: ${error}`);
+  });
 }
 
 /** The names of the blind spots that these nemeses cause if they stay idle. */
