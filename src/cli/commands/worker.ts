@@ -11,7 +11,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** `momus worker`: runs batches of campaign runs from a queue until it is stopped. Returns the exit code. */
 export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<number> {
-  const refuse = onlySystemsIn(flags.systems);
+  const refuse = onlySystemsIn(flags.systems, flags.realTime);
   const pool = poolForAny(flags.threads);
   try {
     const onRefusal = (reason: string) => terminal.err(terminal.paintErr.yellow(`this worker ${reason}`));

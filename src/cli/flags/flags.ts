@@ -291,5 +291,6 @@ export const WORKER = {
   '--queue <url>': { help: 'the Redis or Valkey server: redis://host:6379', required: true },
   '--threads <n>': THREADS,
   '--systems <dir>': 'also run your own systems from this directory (default: only built-in systems)',
+  '--real-time': 'also run jobs in the linux and running worlds, which can run any command on this machine',
 } as const;
 export type WorkerFlags = Typed<typeof WORKER>;

@@ -128,6 +128,10 @@ test('a worker runs built-in systems, and files of its folder wherever links lea
     { script: { faults: [{ at: 0, kind: 'maintenance/upgrade', node: 'n1', version: outside }] } },
   ])
     expect(own('maelstrom', fields), JSON.stringify(fields)).toMatch(/^runs systems in /);
+  for (const world of ['linux', 'running']) {
+    expect(own('postgres', { world })).toMatch(/start it with --real-time/);
+    expect(onlySystemsIn(undefined, true)(specOf('postgres', { world }))).toBeUndefined();
+  }
   expect(own('maelstrom', { systemParameters: { bin: 'sh' } })).toMatch(/^cannot find /);
   expect(own(join(folder, 'none.mjs'))).toMatch(/^cannot find /);
   expect(() => onlySystemsIn(join(folder, 'mine.mjs'))).toThrow(/^--systems: .* is not a directory/);

@@ -4,6 +4,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { CURRENT, PREVIOUS } from '../../../core/world/versions.ts';
+import type { WorldKind } from '../../../core/world/world.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
 
 /** Returns why a worker rejects the spec of a job, or undefined if it may run that spec. */
@@ -11,9 +12,10 @@ export type Refuse = (spec: TestSpec) => string | undefined;
 
 /**
  * Permits built-in systems, and the modules and programs inside `folder` if that is given. Symbolic links and `..` are resolved first.
+ * Jobs in real time need `allowsRealTime`, because a server's settings and requests can run any command, which only virtual time confines.
  * Throws a `UsageError` if `folder` is not a directory.
  */
-export function onlySystemsIn(folder: string | undefined): Refuse {
+export function onlySystemsIn(folder: string | undefined, allowsRealTime = false): Refuse {
   const root = folder === undefined ? undefined : realFolder(folder);
   const refuse = (path: string): string | undefined => {
     if (root === undefined)
@@ -26,8 +28,14 @@ export function onlySystemsIn(folder: string | undefined): Refuse {
       return `runs systems in ${root} only (--systems), and ${path} is ${real} there`;
     return undefined;
   };
-  return (spec) => codePathsIn(spec).map(refuse).find(Boolean);
+  return (spec) =>
+    !allowsRealTime && UNCONFINED_WORLDS.includes(spec.world)
+      ? `runs no jobs in the ${spec.world} world, where a server's settings can run any command; start it with --real-time if you trust the queue`
+      : codePathsIn(spec).map(refuse).find(Boolean);
 }
+
+/** The worlds in which servers can change real files and use the real network. */
+const UNCONFINED_WORLDS: readonly WorldKind[] = ['linux', 'running'];
 
 /** The parameters of built-in systems that name a program or an installation. */
 const PROGRAM_PARAMETERS = ['bin', 'version', 'reference-version'];
