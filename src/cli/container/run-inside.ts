@@ -38,6 +38,8 @@ export async function runInside(
     HOME: '/tmp',
     XDG_CACHE_HOME: CACHE,
     MOMUS_ENGINE_OUTSIDE: ENGINE_SOCKET,
+    // Only the test runs in the container, and a rootless engine denies the filter.
+    MOMUS_OTHER_ACCOUNTS: 'allow',
     ...command.variables,
   };
   const flags = [

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { UsageError } from '../../../core/errors/usage-error.ts';
 import { openKoffi } from '../../../core/runtime/koffi.ts';
 import { openLibc } from '../../../core/runtime/libc.ts';
 import type { Libc } from '../libc.ts';
@@ -38,11 +40,24 @@ const PROGRAM: readonly Instruction[] = [
  * Makes a TUN device drop the packets of other accounts, and packets that this machine forwards. The filter ends with the
  * device. A routing rule would not do, because a socket that is bound to the device needs no route.
  *
- * Does nothing if the kernel denies bpf(2), as in the user namespace of an ordinary user, whose network is private.
+ * Throws a `UsageError` if the kernel denies the filter, unless no other account exists or the user allows them.
  */
 export function admitOnlyRoot(device: number, libc: Libc): void {
+  if (process.env.MOMUS_OTHER_ACCOUNTS === 'allow' || attachFilter(device, libc) || isOnlyAccount()) return;
+  throw new UsageError(
+    "the linux world: the kernel denies the bpf(2) filter that keeps other accounts from the run's servers; " +
+      'run Momus as an ordinary user, whose network is private, or set MOMUS_OTHER_ACCOUNTS=allow if you trust every account here',
+  );
+}
+
+/** Whether the user namespace maps a single user, like the one that Momus creates for an ordinary user. */
+function isOnlyAccount(): boolean {
+  return /^\s*0\s+\d+\s+1\s*$/.test(readFileSync('/proc/self/uid_map', 'utf8'));
+}
+
+function attachFilter(device: number, libc: Libc): boolean {
   const call = SYS_BPF[process.arch];
-  if (call === undefined) return;
+  if (call === undefined) return false;
   const koffi = openKoffi();
   // The zero after the instructions is the program's license, an empty string.
   const code = Buffer.alloc(PROGRAM.length * 8 + 1);
@@ -61,8 +76,9 @@ export function admitOnlyRoot(device: number, libc: Libc): void {
     'long syscall(long call, long command, void *attributes, long size, void *code)',
   );
   const program = Number(bpf(call, BPF_PROG_LOAD, attributes, attributes.length, code));
-  if (program < 0) return;
-  libc.ioctl(device, TUNSETFILTEREBPF, new Uint8Array(Int32Array.of(program).buffer));
+  if (program < 0) return false;
+  const result = libc.ioctl(device, TUNSETFILTEREBPF, new Uint8Array(Int32Array.of(program).buffer));
   // In a worker thread, `closeSync` warns about a descriptor that Node did not open.
   openLibc().func('int close(int fd)')(program);
+  return result === 0;
 }
