@@ -34,23 +34,12 @@ export interface VacuityOptions {
   readonly hasCheckers?: boolean;
 }
 
-const UNTRACKED_DATA = 'untracked-data';
-
 function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const harm = harmDone(history);
   const faults = faultsOf(history);
   const unverified = unverifiedWrites(history, hasCheckers);
   const unfinished = unfinishedChanges(history);
   const hasUpdate = hasCheckers ? hasEffectiveUpdate(history) : undefined;
-  const hasUnsynced = sumOf(harm.unsynced) > 0;
-  const elsewhere = (hasUnsynced ? [] : harm.elsewhere)
-    .slice(-1)
-    .map((file) =>
-      blindSpot(
-        UNTRACKED_DATA,
-        `no power loss could affect the server's files, such as ${file}; keep them in node.data`,
-      ),
-    );
   const spots = [
     ...(hasUpdate === false ? [blindSpot(NO_UPDATES, 'no update ever succeeded')] : []),
     ...unsuccessful(history, hasCheckers),
@@ -68,7 +57,6 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
           ),
         ]
       : []),
-    ...elsewhere,
     ...(hasCheckers ? unjudgedLosses(history) : []),
     ...unverified,
     ...unfinished,
@@ -89,7 +77,6 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     possibleGaps: [
       ...possibleGaps(history, faults, unverified[0]).filter((name) => name !== unfinished[0]?.name),
       ...(hasUpdate === undefined ? [] : [NO_UPDATES]),
-      ...(hasUnsynced || elsewhere.length > 0 ? [UNTRACKED_DATA] : []),
     ],
     ...(notes.length > 0 && { notes }),
     ...(unverified[0] && {
@@ -253,18 +240,16 @@ function failedAtTimes({ spans, refused }: Faults): string[] {
 /** Collects the damage counts that faults and their repairs report in their completions. */
 function harmDone(history: History) {
   const reported = { lostToCuts: [] as number[], changes: [] as number[], unsynced: [] as number[] };
-  const elsewhere: string[] = [];
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.type[i] !== INFO) continue;
     const value = history.value(i);
     if (typeof value !== 'object' || value === null) continue;
-    if ('elsewhere' in value) elsewhere.push(String(value.elsewhere));
     for (const [name, all] of Object.entries(reported)) {
       const count = (value as Readonly<Record<string, unknown>>)[name];
       if (typeof count === 'number') all.push(count);
     }
   }
-  return { ...reported, elsewhere };
+  return reported;
 }
 
 /** Sums the counts. Returns NaN if no fault reported a count, so that every comparison with 0 is false. */

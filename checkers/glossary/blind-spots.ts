@@ -18,7 +18,6 @@ export const BLIND_SPOT_KINDS = {
   'unchecked-guarantee': { subject: 'guarantee', group: 'nothing-checked' },
   'unused-capability': { subject: 'field', group: null },
   untested: { subject: 'fault or workload', group: 'incomplete-search' },
-  'untracked-data': { subject: null, group: 'nothing-checked' },
   'unchecked-fault': { subject: null, group: 'nothing-checked' },
   'vacuous-check': { subject: 'checker', group: 'nothing-checked' },
   'unchecked-operations': { subject: null, group: 'nothing-checked' },

@@ -117,31 +117,31 @@ export const system = compatibleServer({
   },
 );
 
-test.runIf(canTrace && existsSync('/usr/bin/redis-server'))(
-  'power losses verify nothing if a server keeps its files in /var/tmp',
-  async () => {
+test.runIf(canTrace && existsSync('/usr/bin/redis-server')).each([
+  ['/var/tmp', 'no', 1],
+  ['/tmp', 'no', 1],
+  ['/tmp', 'always', 0],
+])(
+  'power losses take the unsynced data in %s, and leave no PID file: appendfsync %s exits with %i',
+  async (directory, sync, expected) => {
     const module = `
 import { compatibleServer } from 'momus/servers';
 export const system = compatibleServer({
   name: 'mine',
   protocol: 'redis',
-  deploy: () => ({ processes: () => [{ name: 'mine', command: ['redis-server', '--protected-mode', 'no', '--dir', '/var/tmp', '--appendonly', 'yes'] }] }),
+  deploy: () => ({ processes: ({ data }) => [{ name: 'mine', command: ['sh', '-ec', \`
+    for file in /tmp/mine.pid /run/mine; do test ! -e $file; echo $$ > $file; sync $file; done
+    exec redis-server --protected-mode no --dir ${directory} --logfile \${data}/log --appendonly yes --appendfsync ${sync}\`] }] }),
 });`;
-    const flags = [
-      '--nemesis',
-      'disk:kinds=lose-unsynced,interval=500ms,duration=100ms',
-      '--time-limit',
-      '2s',
-      '--seed',
-      '1',
-    ];
+    const nemesis = 'disk:kinds=lose-unsynced,interval=500ms,duration=100ms';
+    const flags = `--workload set --nemesis ${nemesis} --time-limit 2s --seed 1 --no-report`.split(' ');
     const { code, text } = await inProject(
       projectWith([], { 'mine.mjs': module }),
       'test',
       './mine.mjs',
       ...flags,
     );
-    expect([code, text]).toEqual([2, expect.stringMatching(/such as\s+\/var\/tmp\/appendonlydir/)]);
+    expect([code, text]).toEqual([expected, expect.stringContaining(expected === 1 ? '✗ lost' : '✓ valid')]);
   },
 );
 

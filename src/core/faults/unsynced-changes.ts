@@ -34,8 +34,6 @@ export interface PowerLoss {
   readonly lost?: readonly FileRanges[];
   /** The part of `lost` that a failed fsync had marked clean. */
   readonly afterFailedSync?: readonly FileRanges[];
-  /** If no program has written to the disk: a file in a directory that disk faults do not affect. */
-  readonly elsewhere?: string;
 }
 
 export interface UnsyncedOptions<File> {

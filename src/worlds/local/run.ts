@@ -1,4 +1,4 @@
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync, existsSync, realpathSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FileSystemKind } from '../../core/faults/durability.ts';
@@ -17,6 +17,7 @@ import { every } from '../servers/every.ts';
 import type { NodeClock } from './clock/clock.ts';
 import { proveSkew } from './clock/probe.ts';
 import type { NodeDisk } from './disk/disk.ts';
+import { temporaryData } from './disk/temporary-data.ts';
 import { folderOf, type Lease, marksOf, namespaceOf } from './lease.ts';
 import { loadLibc } from './libc.ts';
 import { locationOf, prepareLocation } from './location.ts';
@@ -114,6 +115,13 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     const disk = this.testbed.disks.get(node);
     if (disk === undefined) throw new Error(`the disk of ${node} takes no faults in this run`);
     return disk;
+  }
+
+  checkPowerLoss(node: NodeId): void {
+    const file = temporaryData(this.cluster.node(node).processes.pids(), realpathSync(this.folder));
+    if (file === undefined) return;
+    const advice = 'keep data in node.data and logs in node.home, or use --world virtual';
+    this.fail(new UsageError(`${node} writes ${file}, which no power loss affects in real time; ${advice}`));
   }
 
   /** Makes a node lie to its peers, or makes it honest again if `policy` is null. */

@@ -23,8 +23,6 @@ export interface VolatileFilesOptions extends VolatileNamesOptions {
   readonly folder: string;
   /** Other directories whose changes a power loss can undo. */
   readonly others?: readonly string[] | undefined;
-  /** The directories in which programs can keep files that no disk fault affects. */
-  readonly untracked?: readonly string[] | undefined;
   /** The directory whose files corruption faults damage. Default: `folder`. */
   readonly data?: string | undefined;
   /** The directory for in-memory files, which a power loss removes. */
@@ -58,7 +56,6 @@ export abstract class TrackedDisk implements MachineDisk {
   protected readonly rewritten = new Set<string>();
   /** For each file in `rewritten` that has new data, a function that checks whether the writer still has it open. */
   protected readonly rewriters = new Map<string, () => boolean>();
-  protected hasWrites = false;
   private currentPolicy: DiskPolicy = HEALTHY_DISK;
 
   constructor(options: VolatileFilesOptions) {
@@ -131,16 +128,8 @@ export abstract class TrackedDisk implements MachineDisk {
       const loss = this.unsynced.losePower(fate, random, { now: now(), state });
       this.closeCleanFiles();
       onPowerLoss();
-      const elsewhere = this.hasWrites ? undefined : this.untrackedFile();
-      return { fileSystem, ...loss, ...(elsewhere && { elsewhere }) };
+      return { fileSystem, ...loss };
     });
-  }
-
-  /** A file that may hold the data which the disk lacks. Every JVM has a file of counters. */
-  private untrackedFile(): string | undefined {
-    const { untracked = [], shown } = this.options;
-    const file = untracked.flatMap(filesIn).find(({ path }) => !path.includes('/hsperfdata_'));
-    return file && shown(file.path);
   }
 
   maybeEvict(): FileRanges[] {

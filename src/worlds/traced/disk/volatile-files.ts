@@ -62,7 +62,6 @@ export class VolatileFiles extends TrackedDisk {
   /** Writes to a file and journals the change. `isOpen` checks whether the writer's descriptor is still open, for `noteCloses`. */
   write(path: string, bytes: Buffer, at: number, stats = statSync(path), isOpen?: () => boolean): void {
     const id = idOf(stats);
-    this.hasWrites = true;
     const file = this.track(id, path, stats.size);
     this.collectMappedWrites(id, [at, at + bytes.length]);
     this.unsynced.addData(this.stamp(), id, writeBytes(file, bytes, at));

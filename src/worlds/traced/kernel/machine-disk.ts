@@ -15,14 +15,12 @@ export function diskOf(
   files: MachineFiles,
   processes: () => Iterable<LinuxProcess>,
 ): VolatileFiles {
-  const { folder, root, random, sharesFiles, dataDirectory, host } = options;
+  const { folder, root, random, dataDirectory, host } = options;
   const seen = (real: string) => files.seen(real);
-  const temporary = [join(folder, 'tmp'), join(folder, 'var/tmp')];
   return new VolatileFiles({
     folder: join(folder, 'node'),
-    // Simulated programs can lose unsynced data in the temporary directories, so programs that share their files can too.
-    others: sharesFiles ? temporary : [],
-    untracked: sharesFiles || root ? [] : temporary,
+    // The temporary directories of an image are part of its root.
+    others: root ? [] : [join(folder, 'tmp'), join(folder, 'var/tmp')],
     data: dataDirectory && join(folder, dataDirectory),
     removed: join(folder, 'removed'),
     memory: join(folder, root ? 'memory' : 'dev/shm'),

@@ -190,7 +190,7 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
   return room;
 }
 
-/** Writes to devices and to in-memory files, as in /tmp. These writes are not journaled. */
+/** Writes to devices and to in-memory files, as in /dev/shm. These writes are not journaled. */
 function writeUnjournaled(thread: Thread, fd: number, bytes: Buffer, at: number): number {
   try {
     const { flags } = openState(thread, fd);

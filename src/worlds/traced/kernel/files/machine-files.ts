@@ -11,6 +11,7 @@ import { ERRNO } from '../errno.ts';
 import { credentialsOf } from '../users/credentials.ts';
 import { FileOwners, ownedByRoot, type RealFile } from '../users/file-owners.ts';
 import type { Ownership } from '../users/permissions.ts';
+import { cleanAtBoot } from './boot-cleanup.ts';
 import { ExtendedAttributes } from './extended-attributes.ts';
 import { type FileTime, type FileTimes, VirtualFileTimes } from './file-times.ts';
 import { HostFiles } from './host-files.ts';
@@ -180,7 +181,8 @@ export class MachineFiles {
   /** Resets caches and in-memory mounts after a power loss. */
   lostPower(): void {
     this.renamed();
-    this.root?.lostPower();
+    if (this.root !== null) this.root.lostPower();
+    else if (!this.isShared) cleanAtBoot(this.folder, this.copies);
   }
 
   /** Translates the real target text of the symlink at `path` to its virtual form. */
