@@ -35,6 +35,9 @@ test('doctor suggests the declarations that a cluster lacks', async () => {
     "assumes.nodes: 'crash-recovery'",
     'serves.set',
     'leads',
+    'caughtUp',
+    "assertions: agree 'log entry'",
+    "assertions: agree 'leader of term'",
     'members',
   ];
   expect(await suggestions("worlds: ['linux']")).toEqual(expect.arrayContaining(expected));
@@ -44,12 +47,14 @@ test('a causal store is advised to declare convergence, but no leader', async ()
   const suggested = await suggestions("guarantees: { safety: ['causal'], liveness: [] }");
   expect(suggested).toContain("safety: ['eventual']");
   expect(suggested).not.toContain('leads');
+  expect(suggested?.filter((name) => name.startsWith('assertions'))).toEqual(['assertions']);
 });
 
 test('a single server gets no advice about membership', async () => {
   const suggested = await suggestions('', 'nodes: { default: 1, min: 1, max: 1 }');
   expect(suggested).toContain('nodes.max: 3');
   expect(suggested).not.toContain('members');
+  expect(suggested).not.toContain('caughtUp');
 });
 
 test('doctor shows which role stores data, and names the role that could grow', async () => {
@@ -62,6 +67,8 @@ test('doctor shows which role stores data, and names the role that could grow', 
 test('the example of `momus init server` declares everything in the tutorial', async () => {
   const undeclared = await undeclaredIn(join(ROOT, 'examples/server/kv.mjs'));
   expect(undeclared?.map(({ declare }) => declare)).toEqual([
+    'caughtUp',
+    "assertions: agree 'vote'",
     'tunables',
     'maintenance',
     'integrity',

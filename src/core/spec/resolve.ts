@@ -83,6 +83,8 @@ export interface SystemTest {
   readonly maintenanceRules?: MaintenanceRules | undefined;
   /** Whether the servers can form a cluster, and report its leaders. */
   readonly hasLeaders?: boolean | undefined;
+  /** Whether the servers' module declares `caughtUp`. */
+  readonly checksFollowers?: boolean | undefined;
   /** The membership changes that the servers permit. Absent if they declare none. */
   readonly memberRules?: MemberRules | undefined;
   /** Number of faulty nodes that the system tolerates, if its model has Byzantine nodes. */
@@ -295,6 +297,7 @@ export function resolveSpec(
       (roles
         ? topology.some((group) => group.mayHaveLeader && group.nodes.length > 1)
         : deployed.deployment.nodes.max > 1),
+    checksFollowers: deployed.kind === 'servers' && deployed.deployment.caughtUp !== undefined,
     memberRules: members && memberRulesOf(members, workload.workloadOptions.guarantees),
   };
 }

@@ -51,6 +51,17 @@ function maxNodes(max: number): (subject: Subject) => string {
   };
 }
 
+/** An invariant of consensus. An `agree` assertion declares it if its name matches `names`. */
+function agreement(name: string, tests: string, names: RegExp): Capability {
+  return {
+    declare: `assertions: agree '${name}'`,
+    tests,
+    suits: hasQuorums,
+    isDeclared: ({ deployment: { assertions = [] } }) =>
+      assertions.some((assertion) => 'agree' in assertion && names.test(assertion.agree)),
+  };
+}
+
 /** The most valuable capabilities come first. */
 const CAPABILITIES: readonly Capability[] = [
   {
@@ -98,11 +109,20 @@ const CAPABILITIES: readonly Capability[] = [
     isDeclared: ({ deployment }) => deployment.leads !== undefined,
   },
   {
+    declare: 'caughtUp',
+    tests: 'that every follower receives the acknowledged writes',
+    suits: isReplicated,
+    isDeclared: ({ deployment }) => deployment.caughtUp !== undefined,
+  },
+  {
     declare: 'assertions',
     tests: 'divergence of replicas that no client sees',
-    suits: isReplicated,
+    suits: (subject) => isReplicated(subject) && !hasQuorums(subject),
     isDeclared: ({ deployment }) => hasEntries(deployment.assertions),
   },
+  agreement('log entry', 'that all nodes apply the same entry at each index', /entr|appl|log|commit/i),
+  agreement('leader of term', 'that each term has at most one leader', /leader|primary/i),
+  agreement('vote', 'that a node votes only once in each term', /vote|ballot/i),
   {
     declare: 'members',
     tests: 'removing and adding nodes during faults',

@@ -3,6 +3,7 @@ import type { Seed } from '../../../core/world/random.ts';
 import { formatFullReport } from '../../../report/judged-run.ts';
 import { testHeader } from '../../../report/test-header.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
+import { isPath } from '../../../run/user-files/user-module.ts';
 import type { Store } from '../../../store/store.ts';
 import { VERSION } from '../../../version.ts';
 import { formatManyRuns, type RunDescriptions } from '../../reports/many-runs.ts';
@@ -36,13 +37,24 @@ export function detailReporter(
           for (const text of siteCoverageOfRuns(resolved.spec, results, terminal)) terminal.out(`${text}\n`);
         terminal.out(formatManyRuns(results, seeds.length, descriptions, terminal));
         showServers(results, terminal);
-        return;
+      } else {
+        // A run whose thread had to be terminated has no result.
+        const stopped = { state: 'stopped', seed: resolved.spec.seed, run: undefined } as const;
+        printSingleRun(resolved, results[0] ?? stopped, descriptions, store, terminal);
       }
-      // A run whose thread had to be terminated has no result.
-      const stopped = { state: 'stopped', seed: resolved.spec.seed, run: undefined } as const;
-      printSingleRun(resolved, results[0] ?? stopped, descriptions, store, terminal);
+      const hasPassed = results.every((result) => result.state === 'judged' && result.outcome.valid === true);
+      if (hasPassed && results.length > 0 && lacksCaughtUp(resolved))
+        terminal.out(
+          terminal.paint.dim('  no follower was checked for missing writes: the module has no caughtUp'),
+        );
     },
   };
+}
+
+/** Followers often forward reads to the leader, so a follower that receives nothing may look healthy. */
+function lacksCaughtUp(resolved: ResolvedSpec): boolean {
+  if (resolved.kind === 'function' || !isPath(resolved.spec.system)) return false;
+  return resolved.hasLeaders === true && resolved.spec.nodes > 1 && !resolved.checksFollowers;
 }
 
 function printSingleRun(
