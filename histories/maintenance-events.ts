@@ -1,4 +1,4 @@
-/** The events that end a maintenance operation. Their value has the field `operation`, and after a failure also `reason`, and `erased` if a procedure leaves such nodes down. */
+/** The events that end a maintenance operation. Their value has the field `operation`, and after a failure also `reason`, and `erased` if a procedure leaves such nodes down. A procedure that `mayBeAbandoned` may be done with `abandonedAt`, its failed step. */
 export const MAINTENANCE_DONE = 'maintenance/done';
 export const MAINTENANCE_FAILED = 'maintenance/failed';
 

@@ -12,5 +12,8 @@ export const MEMBER_UNANSWERED = 'members/unanswered';
 /** The node may or may not have been removed. The value says why that is unknown. */
 export const MEMBER_UNCONFIRMED = 'members/unconfirmed';
 
+/** The operator has asked once for this node's removal, and makes no further change. The value says what is known of the outcome. */
+export const MEMBER_RETIRED = 'members/retired';
+
 /** The change made no progress after all faults had healed, and the operator gave up. */
 export const MEMBER_ABANDONED = 'members/abandoned';

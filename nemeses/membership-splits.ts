@@ -1,6 +1,6 @@
 import { MEMBER_JOINED, MEMBER_LEFT } from '../histories/member-events.ts';
 import type { Op } from '../histories/op.ts';
-import type { NodeId } from '../src/core/faults/fault.ts';
+import type { Fault, NodeId } from '../src/core/faults/fault.ts';
 import { minority } from '../src/core/world/topology.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { ClusterView } from './shared/cluster-view.ts';
@@ -75,6 +75,18 @@ export class Splits {
     yield* this.split([...group].slice(0, minority(options.nodes.length)));
   }
 
+  /** Cuts off a minority with the leader just before it gets a request, or while it replicates the change. */
+  *interrupt(leader: NodeId, request: Fault): Script {
+    const { cluster } = this;
+    const { random, options } = cluster;
+    const followers = random.int(Math.max(1, minority(options.nodes.length)));
+    const group = [leader, ...cluster.followersOf(leader).slice(0, followers)];
+    if (random.chance(1 / 3)) return yield* this.split(group, request);
+    yield request;
+    yield { wait: cluster.time(1 / 2_000, 1 / 20) };
+    yield* this.split(group);
+  }
+
   /** Has clients write and then read at these nodes and at all leaders. */
   *exercise(nodes: readonly NodeId[]): Script {
     const { cluster } = this;
@@ -90,13 +102,14 @@ export class Splits {
     return this.cluster.until(condition, CHANGE_TIMEOUT * this.cluster.failover);
   }
 
-  private *split(group: readonly NodeId[]): Script {
+  private *split(group: readonly NodeId[], request?: Fault): Script {
     const { cluster } = this;
     const { nodes, primaries } = cluster.options;
     const others = nodes.filter((node) => !group.includes(node));
     if (others.length === 0) return;
     const leaders = primaries();
     const heal = yield* cluster.cut(isolateGroup(group, nodes));
+    if (request !== undefined) yield request;
     yield* this.exercise([this.leaderAmong(group)]);
     yield* cluster.until(
       () => primaries().some((node) => !leaders.includes(node)),

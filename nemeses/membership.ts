@@ -14,12 +14,13 @@ import { drawTargets, feasibleChoices, nodesForTarget } from './shared/targets.t
 const parameters = {
   kinds: {
     type: 'choices',
-    of: ['replace', 'rolling', 'shrink', 'isolated-leader', 'split', 'quorums'],
+    of: ['replace', 'rolling', 'shrink', 'isolated-leader', 'split', 'quorums', 'abandon'],
     default: ['replace'],
     about:
       'remove the targets and add them again; replace every node in turn; shrink to the fewest members and grow again; ' +
       'isolate the leader and ask it to remove its peers; partition the cluster just after it has shrunk or grown; ' +
-      'cut off in turn the old members after two replacements, a new node, and a leader that removes its peers',
+      'cut off in turn the old members after two replacements, a new node, and a leader that removes its peers; ' +
+      'ask for one removal as the leader is cut off, and never repeat or undo it',
   },
   targets: {
     type: 'choices',
@@ -44,7 +45,7 @@ const parameters = {
 type Values = ParameterValues<typeof parameters>;
 
 const isolates = ({ kinds }: Values): boolean =>
-  kinds.some((kind) => ['isolated-leader', 'split', 'quorums'].includes(kind));
+  kinds.some((kind) => ['isolated-leader', 'split', 'quorums', 'abandon'].includes(kind));
 
 /**
  * Removes nodes from a running cluster and adds them again, as operators do when they replace machines. No node fails, so every
@@ -83,11 +84,12 @@ export const membership = episodic({
       episode() {
         const drawn = pick(kinds);
         // Both sides of a partition must keep serving clients to show a split brain.
-        const kind = drawn === 'isolated-leader' && !keepsRunning ? 'replace' : drawn;
+        const kind = ['isolated-leader', 'abandon'].includes(drawn) && !keepsRunning ? 'replace' : drawn;
         const runsOn =
           keepsRunning && (kind === 'isolated-leader' || kind === 'quorums' || pick(removed) === 'running');
         const episode = new Episode(options, values, runsOn);
         if (kind === 'replace') return episode.replace(random.pick(targets));
+        if (kind === 'abandon') return episode.abandon(splits);
         if (kind === 'rolling') return episode.rolling();
         if (kind === 'split') return episode.split(splits);
         if (kind === 'quorums') return episode.quorums(splits);
@@ -97,7 +99,7 @@ export const membership = episodic({
   },
 });
 
-/** The scripts of one episode. Each asks for all nodes back before it ends. */
+/** The scripts of one episode. Each but `abandon` asks for all nodes back before it ends. */
 class Episode {
   private readonly options: NemesisOptions;
   private readonly values: Values;
@@ -168,6 +170,18 @@ class Episode {
     // This cancels the requests that the leader has rejected so far, before it could complete them.
     yield* this.join([...leaving, ...competing]);
     yield { kind: 'network/heal', grudge };
+  }
+
+  /** Asks the leader once, so that no later change repairs what the interrupted change has left behind. */
+  *abandon(splits: Splits): Script {
+    const { nodes, primaries, random } = this.options;
+    yield* splits.untilLeader();
+    const via = drawTargets('leader', nodes.length, this.aim, primaries(), random)[0]!;
+    const node = this.spare().find((candidate) => candidate !== via);
+    if (node === undefined) return yield* this.wait(1);
+    yield* splits.interrupt(via, { kind: 'members/leave', node, via, once: true });
+    // This cancels the request if other changes have delayed it until now.
+    yield* this.join([node]);
   }
 
   /** Leaves no step to a random choice, since a short campaign has only one or two runs with membership changes. */

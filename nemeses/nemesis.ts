@@ -54,6 +54,8 @@ export interface NemesisOptions {
   readonly load?: Load | undefined;
   /** How long the system takes to replace its leader, if the test says so. */
   readonly failover?: Nanos | undefined;
+  /** How long a client waits for a response. Absent in a function test. */
+  readonly timeout?: Nanos | undefined;
   /** This nemesis's own random stream. */
   readonly random: RandomStream;
   /** The model that faults must keep within. */

@@ -1,4 +1,5 @@
-import type { FaultKind, Link, NodeId } from '../src/core/faults/fault.ts';
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import { CLIENTS, type FaultKind, type Link, type NodeId } from '../src/core/faults/fault.ts';
 import type { LinkPolicy } from '../src/core/faults/link.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
@@ -33,6 +34,13 @@ const parameters = {
     default: ['all', 'one', 'minority'],
     about: 'which links, in both directions: those of all nodes, one node or a minority',
   },
+  between: {
+    type: 'choice',
+    of: ['nodes', 'clients'],
+    default: 'nodes',
+    omitsDefault: true,
+    about: 'whether these links lead to other nodes, or to the clients of servers',
+  },
   ...PACE,
   delay: {
     type: 'duration',
@@ -61,18 +69,23 @@ export const packet = episodic({
   permits: ({ kinds }) => kinds.map((kind) => REQUIRED_MODELS[kind]!).reduce(combineModels, BENIGN),
   uses: (): FaultKind[] => ['network/shape', 'network/unshape'],
   shapes: (values) => policyOf(values.kinds, values),
-  episodes({ nodes, aim, random, calls, peers }, values) {
+  episodes({ nodes, aim, random, calls, peers, clients }, values) {
     const { kinds, targets, duration, spread } = values;
-    feasibleChoices(kinds, nodes.length, () => 2, 'nemesis packet: kinds');
+    const targetsClients = values.between === 'clients';
+    if (targetsClients && !clients)
+      throw new UsageError('nemesis packet: between=clients: these nodes have no separate clients');
+    feasibleChoices(kinds, nodes.length, () => (targetsClients ? 1 : 2), 'nemesis packet: kinds');
     const candidates = aim ?? nodes;
-    const minNodes = aim === undefined ? nodesForLinks : nodesForTarget;
+    const minNodes = aim === undefined && !targetsClients ? nodesForLinks : nodesForTarget;
     const feasibleTargets = feasibleChoices(targets, candidates.length, minNodes, 'nemesis packet: targets');
     return {
       *episode() {
         const chosenKinds = random.shuffle(kinds).slice(0, random.between(1, kinds.length));
         const policy = policyOf(chosenKinds, values);
         const victims = drawTargets(random.pick(feasibleTargets), candidates.length, candidates, [], random);
-        const links = linksOf(victims, nodes).filter((link) => isTargetLink({ peers }, link));
+        const links = targetsClients
+          ? linksOf([CLIENTS], [...victims, CLIENTS])
+          : linksOf(victims, nodes).filter((link) => isTargetLink({ peers }, link));
         const oneCall =
           kinds.includes('delay') && calls && aimAtOneCall(calls, links, ['slow-request', 'slow-response']);
         yield { kind: 'network/shape', links, policy, ...oneCall };

@@ -6,6 +6,7 @@ import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
+import { lateRequests } from './reconnect-late-requests.ts';
 import { someOf } from './shared/aim.ts';
 import { aimAtOneCall } from './shared/calls.ts';
 import { episodic } from './shared/episodes.ts';
@@ -17,9 +18,10 @@ import { feasibleChoices } from './shared/targets.ts';
 const parameters = {
   kind: {
     type: 'choice',
-    of: ['outages', 'lost-responses'],
+    of: ['outages', 'lost-responses', 'late-requests'],
     default: 'outages',
-    about: 'whole outages, or single responses that are lost just before a reset',
+    about:
+      'whole outages, single responses that are lost just before a reset, or requests that arrive after their sender has given up',
   },
   between: {
     type: 'choices',
@@ -52,12 +54,17 @@ export const reconnect = episodic({
   about: 'stalls connections, often in one direction first, then resets them and allows reconnecting',
   parameters,
   scope: 'links',
-  permits: () => ({ ...BENIGN, network: 'fair-loss' }),
-  uses: () => ['network/cut', 'network/reset', 'network/heal'],
-  episodes(
-    { nodes, aim = nodes, clients = false, random, calls, load, hasEvents, peers },
-    { kind, between, duration, spread },
-  ) {
+  permits: ({ kind }) => ({
+    ...BENIGN,
+    network: 'fair-loss',
+    ...(kind === 'late-requests' && { timing: 'partially-synchronous' }),
+  }),
+  uses: ({ kind }) =>
+    kind === 'late-requests'
+      ? ['network/cut', 'network/heal', 'network/shape', 'network/unshape']
+      : ['network/cut', 'network/reset', 'network/heal'],
+  episodes(options, { kind, between, duration, spread }) {
+    const { nodes, aim = nodes, clients = false, random, calls, load, hasEvents, peers } = options;
     const available = between.filter((kind) => kind === 'nodes' || clients);
     if (available.length === 0 && between.length > 0)
       throw new UsageError('nemesis reconnect: between=clients: in this test, clients are ordinary nodes');
@@ -72,6 +79,8 @@ export const reconnect = episodic({
           ? [CLIENTS]
           : (peers ?? nodes.filter((node) => !victims.includes(node)));
         const links = [...cutLinks(oneWay(victims, others)), ...cutLinks(oneWay(others, victims))];
+        if (kind === 'late-requests')
+          return yield* lateRequests(victims, others, options.timeout ?? duration, options);
         if (kind === 'lost-responses') {
           if (targetsClients || peers)
             load?.request(random.pick(targetsClients ? victims : others), 1, 'change');

@@ -4,6 +4,7 @@ import {
   MEMBER_ABANDONED,
   MEMBER_JOINED,
   MEMBER_LEFT,
+  MEMBER_RETIRED,
   MEMBER_UNCONFIRMED,
 } from '../../histories/member-events.ts';
 import { type Nanos, NEMESIS, type Op } from '../../histories/op.ts';
@@ -21,6 +22,8 @@ export class OutageExcuses {
   readonly departed = new Set<string | undefined>();
   /** The nodes that a delayed request may have removed after they joined again. */
   readonly possiblyRemoved = new Set<string | undefined>();
+  /** The node that may have been removed permanently. It need not respond, but it does not excuse the other nodes. */
+  retired: string | undefined;
   /** Whether a disk has failed or been full. */
   hadDiskErrors = false;
   private lasting: string | undefined;
@@ -38,6 +41,7 @@ export class OutageExcuses {
     if (process !== 'nemesis') return;
     if (f === MEMBER_UNCONFIRMED) this.possiblyRemoved.add(node);
     if (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED || f === MEMBER_ABANDONED) this.departed.add(node);
+    if (f === MEMBER_RETIRED) this.retired = node;
     if (f === MEMBER_JOINED) this.departed.delete(node);
     if (type === 'invoke' && (value as { readonly forever?: boolean } | null)?.forever === true)
       this.gone.add((value as { readonly node: string }).node);
@@ -56,7 +60,9 @@ export class OutageExcuses {
 
   /** Like `reason`, for a system that tolerates the permanent crashes. */
   get reasonBesidesCrashes(): string | undefined {
-    return this.lasting ?? (this.departed.size > 0 ? NOT_REJOINED : undefined);
+    // A smaller cluster tolerates fewer crashes.
+    const mayLackQuorum = this.retired !== undefined && this.gone.size > 0;
+    return this.lasting ?? (this.departed.size > 0 || mayLackQuorum ? NOT_REJOINED : undefined);
   }
 
   /** A fault that was rejected, or that hit nothing, excuses nothing. */

@@ -39,6 +39,7 @@ export function aimAtOneCall(
     : undefined;
 }
 
-function aimAt(on: keyof typeof MAX_NTH, random: RandomStream): Aim {
+/** Aims a fault at one of the next calls. */
+export function aimAt(on: keyof typeof MAX_NTH, random: RandomStream): Aim {
   return { on, nth: random.between(1, MAX_NTH[on]), within: CALL_TIMEOUT, optional: true };
 }

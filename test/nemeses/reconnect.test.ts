@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { reconnect } from '../../nemeses/reconnect.ts';
 import type { Fault } from '../../src/core/faults/fault.ts';
+import { readNemesisParameters } from '../../src/core/spec/nemesis-parameters.ts';
+import { nodesNamedBy } from '../../src/core/spec/validate-script.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import { type Setting, schedule } from './schedule.ts';
 
@@ -76,4 +79,23 @@ test('it befalls the connections of clients and those between nodes, and of clie
   expect(all.filter((outage) => !ofClients(outage) && !ofNodes(outage))).toEqual([]);
   expect(new Set(outages({ clients: false }).map(ofNodes))).toEqual(new Set([true]));
   expect(new Set(outages({ nodes: 1 }).map(ofClients))).toEqual(new Set([true]));
+});
+
+test('a named link is the only one that is ever cut or reset', () => {
+  const parameters = readNemesisParameters(reconnect, {
+    between: 'n2/n4',
+    interval: '200ms',
+    duration: '0ms',
+  });
+  const faults = schedule('reconnect', { parameters }).map(({ fault }) => fault);
+  expect(faults.filter(({ kind }) => kind === 'network/reset').length).toBeGreaterThan(100);
+  expect(new Set(faults.flatMap(nodesNamedBy))).toEqual(new Set(['n2', 'n4']));
+});
+
+test('in real time, late requests are dropped on their way to the nodes, and never reset', () => {
+  const given = { kind: 'late-requests', between: 'clients' };
+  const faults = schedule('reconnect', { given, hasEvents: false }).map(({ fault }) => fault);
+  expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['network/cut', 'network/heal']));
+  for (const { grudge } of faults as Cut[])
+    expect(new Set(Object.values(grudge).flat())).toEqual(new Set(['clients']));
 });

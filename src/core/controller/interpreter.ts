@@ -29,6 +29,8 @@ export interface InterpreterOptions extends Pick<ClientThreadOptions, 'onConnect
   readonly timeout: Nanos;
   readonly random: RandomStream;
   readonly onEvent?: EventListener | undefined;
+  /** See `TestPlan.reroute`. */
+  readonly reroute?: ((node: NodeId) => NodeId) | undefined;
 }
 
 /**
@@ -54,6 +56,7 @@ export class Interpreter {
   private readonly world: World;
   private readonly random: RandomStream;
   private readonly onEvent: EventListener | undefined;
+  private readonly reroute: InterpreterOptions['reroute'];
   private readonly builder = new HistoryBuilder();
   private readonly clients: readonly ClientThread[];
   private readonly threads: readonly Thread[];
@@ -71,10 +74,19 @@ export class Interpreter {
   private isRecording = false;
   private cancelFlush: Cancel | undefined;
 
-  constructor({ world, concurrency, timeout, random, onEvent, onConnectionError }: InterpreterOptions) {
+  constructor({
+    world,
+    concurrency,
+    timeout,
+    random,
+    onEvent,
+    onConnectionError,
+    reroute,
+  }: InterpreterOptions) {
     this.world = world;
     this.random = random;
     this.onEvent = onEvent;
+    this.reroute = reroute;
     const threadIds = Array.from({ length: concurrency }, (_, thread) => thread);
     const onMistake: ClientThreadOptions['onMistake'] = (error, { surely } = { surely: false }) => {
       if (ClientProgramError.is(error))
@@ -221,7 +233,8 @@ export class Interpreter {
     }
     const { clientNodes } = this.world;
     const nodes = clientNodes ?? this.world.nodes;
-    const node = op.node ?? nodes[thread % nodes.length]!;
+    const intended = op.node ?? nodes[thread % nodes.length]!;
+    const node = this.reroute?.(intended) ?? intended;
     if (clientNodes?.includes(node) === false)
       throw new Error(`the generator gave an operation "${op.f}" to ${node}, which has no clients`);
     const client = this.clients[thread]!;

@@ -2,6 +2,7 @@ import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { LivelockError } from '../errors/livelock-error.ts';
 import { StartError, UnsupportedStartError } from '../errors/start-error.ts';
+import type { NodeId } from '../faults/fault.ts';
 import { type Bursts, inBursts } from '../generator/bursts.ts';
 import { any } from '../generator/choice.ts';
 import type { Generator, Planned } from '../generator/generator.ts';
@@ -39,6 +40,8 @@ export interface TestPlan {
   readonly nemesis: Generator | null;
   /** Adjusts the timing of the nemesis's faults during a guided search. */
   readonly steerer?: Steerer | undefined;
+  /** Returns the node that receives an operation in place of this node. Default: the same node. */
+  readonly reroute?: ((node: NodeId) => NodeId) | undefined;
   /** Number of client threads. */
   readonly concurrency: number;
   /** Total operations per second, or null if the workload paces itself. */

@@ -302,8 +302,8 @@ export const KINDS = declare({
   },
   'members/leave': {
     about:
-      'removes the node from the cluster membership. For servers, `via` receives the request, `overlaps` does not wait for other changes, and `keepsRunning` does not stop the removed node',
-    fields: { node: 'node', via: 'node?', overlaps: 'boolean?', keepsRunning: 'boolean?' },
+      'removes the node from the cluster membership. For servers, `via` receives the request, `overlaps` does not wait for other changes, `keepsRunning` does not stop the removed node, and `once` never repeats or undoes the request',
+    fields: { node: 'node', via: 'node?', overlaps: 'boolean?', keepsRunning: 'boolean?', once: 'boolean?' },
     label: 'member removed',
     repair: 'members/join',
     process: null,

@@ -46,7 +46,8 @@ function readWithTargets(nemesis: Nemesis, given: PlainParameters): AnyParameter
     throw new UsageError(
       `${where}: between=${links}: this nemesis targets hosts, not the links between them; use the parameter "hosts" instead`,
     );
-  return { ...values, ...(declaresBetween && { between: ['nodes'] }), links };
+  const takesList = own(nemesis.parameters, 'between')?.type === 'choices';
+  return { ...values, ...(takesList && { between: ['nodes'] }), links };
 }
 
 /** Converts parameters back to their names in a spec: `links` to `between`, and `aimedAt` to `on`. */

@@ -44,8 +44,8 @@ const AIM = {
 /** The schema of each fault kind, without `kind` and `at`. Without validation, a fault with a missing field would silently do nothing. */
 const SCHEMAS = new Map(FAULT_KINDS.map((kind) => [kind, schemaOf(kind)]));
 
-/** The fault kinds that may target `CLIENTS`, whose connections can only be cut, healed and reset. */
-const CLIENT_FAULTS: readonly FaultKind[] = ['network/cut', 'network/heal', 'network/reset'];
+/** The fault kinds that may target `CLIENTS`, which is not a node and so has only links. */
+const CLIENT_FAULTS: readonly FaultKind[] = FAULT_KINDS.filter((kind) => kind.startsWith('network/'));
 
 function schemaOf(kind: FaultKind): z.ZodType {
   const fields = Object.entries<Field>(KINDS[kind].fields).map(([name, type]) => {

@@ -37,6 +37,7 @@ const PROCEDURE_TYPES: Fields = {
   needsPeers: 'boolean',
   losesWrites: 'boolean',
   changesVersion: 'boolean',
+  mayBeAbandoned: 'boolean',
   prepare: 'function',
   run: 'function',
 };

@@ -186,6 +186,8 @@ export interface Removal {
   readonly overlaps?: boolean | undefined;
   /** Whether the removed node keeps running until the next join. */
   readonly keepsRunning?: boolean | undefined;
+  /** Whether the request is sent only once. Unless it is rejected, the operator then makes no further change, even during healing. */
+  readonly once?: boolean | undefined;
 }
 
 /**
@@ -262,6 +264,8 @@ export interface Procedure {
   readonly losesWrites?: boolean;
   /** Set if it starts nodes with a `version`. A campaign then runs it only with `--upgrade-from`, beginning in the previous release. */
   readonly changesVersion?: boolean;
+  /** Set if the system must recover by itself when an operator gives up at a failed `step`. Half of the executions then do. */
+  readonly mayBeAbandoned?: boolean;
   /** Precedes `run`, and always runs during the faults, for example to take a backup. It must not lose writes. */
   prepare?(node: NodeLocation, steps: ProcedureSteps): Promise<void>;
   /** After a rejection, it is called again. */

@@ -7,7 +7,7 @@ import {
   VERSION_CHANGED,
   type VersionChange,
 } from '../../../histories/maintenance-events.ts';
-import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
+import { MEMBER_JOINED, MEMBER_LEFT, MEMBER_RETIRED } from '../../../histories/member-events.ts';
 import { NEMESIS } from '../../../histories/op.ts';
 import { findFaultDeclaration, killsProcess } from '../../core/faults/kinds.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -20,6 +20,7 @@ const EVENT_TEXTS: ReadonlyMap<string, string> = new Map([
   ['process/exit', 'exits'],
   ['process/crash', 'crashes'],
   [MEMBER_LEFT, 'has left the cluster'],
+  [MEMBER_RETIRED, 'is not asked to leave or join again'],
   [MEMBER_JOINED, 'has joined the cluster'],
 ]);
 

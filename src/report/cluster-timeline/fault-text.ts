@@ -23,6 +23,7 @@ const PHRASES: Readonly<Record<string, (value: never, kind: string) => string>> 
   overlaps: (isSet: boolean) => (isSet ? 'may overlap other changes' : ''),
   staysDown: (isSet: boolean) => (isSet ? 'stays down' : ''),
   keepsRunning: (isSet: boolean) => (isSet ? 'keeps running' : ''),
+  once: (isSet: boolean) => (isSet ? 'only once' : ''),
   forever: (isSet: boolean) => (isSet ? 'permanently' : ''),
   fate: (fate: UnsyncedFate) => FATES[fate],
   afterCalls: (calls: number) => `after ${counted(calls, 'more file system call')}`,

@@ -5,7 +5,7 @@ import {
   MAINTENANCE_FAILED,
   VERSION_CHANGED,
 } from '../../../histories/maintenance-events.ts';
-import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
+import { MEMBER_JOINED, MEMBER_LEFT, MEMBER_RETIRED } from '../../../histories/member-events.ts';
 import { faultOfOp, type NodeId } from '../../core/faults/fault.ts';
 import { findFaultDeclaration, KINDS } from '../../core/faults/kinds.ts';
 import { nodesNamedBy } from '../../core/spec/validate-script.ts';
@@ -75,7 +75,8 @@ function changeAt(i: number, history: History, declared: Declared): Hit | undefi
   const { operations, procedures, traffic } = declared;
   const f = history.fName(i);
   const hit = (fault: string): Hit => [fault, [history.node(i) ?? '']];
-  if (f === MEMBER_LEFT || f === MEMBER_JOINED) return hit(CHANGES.members.finding[1]);
+  if (f === MEMBER_LEFT || f === MEMBER_JOINED || f === MEMBER_RETIRED)
+    return hit(CHANGES.members.finding[1]);
   if (f === VERSION_CHANGED) return hit(CHANGES.upgrade.finding[1]);
   if (f !== MAINTENANCE_DONE && f !== MAINTENANCE_FAILED) return undefined;
   const { operation } = history.value(i) as { readonly operation: string };

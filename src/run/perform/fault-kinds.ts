@@ -1,6 +1,6 @@
 import { requireSupportedFaults } from '../../core/controller/supported-faults.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { FaultKind } from '../../core/faults/fault.ts';
+import { CLIENTS, type FaultKind } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { kindsIn, policyIn } from '../../core/spec/script.ts';
 import type { World } from '../../core/world/world.ts';
@@ -40,6 +40,10 @@ export function rejectUnsupportedFaults(test: SystemTest, world: World): void {
     throw new UsageError(`the workload ${workload.name} does not support the kill of a single process`);
   for (const { nemesis, parameters } of nemeses) {
     const kinds = nemesis.uses(parameters, spec.model);
+    if (parameters.between === CLIENTS && (!test.servers || world.kind === 'stdio'))
+      throw new UsageError(
+        `nemesis ${nemesis.name}: between=clients needs servers; these clients send no packets`,
+      );
     requireSupportedFaults(`nemesis ${nemesis.name}`, kinds, world, nemesis.shapes?.(parameters));
   }
   requireSupportedFaults('the script', kindsIn(spec.script), world, policyIn(spec.script));

@@ -82,6 +82,7 @@ export function planFor(
     settle,
     timeout,
     steerer,
+    reroute: liveness?.state.reroute,
     workload: moving?.workload(clients.workload, random.fork('sessions')) ?? clients.workload,
     finale: retriesFinale ? withFinalRetries(newFinale, backlog, liveness) : newFinale(),
     aroundFinale(finale) {
@@ -153,6 +154,7 @@ function drawnFaults(
       primaries: () => world.primaries(),
       ...clients,
       failover: spec.failover,
+      timeout: spec.timeout,
       sites: sitesOf(world, spec.triedSites),
       hasEvents: isVirtual,
       random: nemesisRandom.fork(`${i}/${nemesis.name}`),

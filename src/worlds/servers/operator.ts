@@ -3,6 +3,7 @@ import {
   MEMBER_ABANDONED,
   MEMBER_JOINED,
   MEMBER_LEFT,
+  MEMBER_RETIRED,
   MEMBER_UNCONFIRMED,
 } from '../../../histories/member-events.ts';
 import type { PendingChange } from '../../../histories/stuck-events.ts';
@@ -10,7 +11,13 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { minMembersOf } from '../../core/world/member-rules.ts';
 import type { MemberChanges, MemberOperator, Removal } from '../../core/world/process-deployment.ts';
 import type { Observation } from '../../core/world/world.ts';
-import { MemberSteps, type OperatedCluster, RETRY_DELAY_MS, type Step } from './member-steps.ts';
+import {
+  MemberSteps,
+  type OperatedCluster,
+  RETRY_DELAY_MS,
+  type Step,
+  type StepOutcome,
+} from './member-steps.ts';
 
 /** After healing, the changes are late if no change completes for this long, plus the time that a node needs to start. */
 const PATIENCE_MS = 30_000;
@@ -36,7 +43,8 @@ type Task = 'remove' | 'confirm' | 'add';
 /**
  * Removes nodes from the cluster and adds them again while other faults continue. Unless a removal asks for overlap, no change
  * starts until the previous outcome is known and any node that joined is ready. A rejected change is retried until it
- * succeeds or is no longer wanted. A node's data is erased only after its removal is confirmed.
+ * succeeds or is no longer wanted. A node's data is erased only after its removal is confirmed. A removal with `once` is the
+ * last change of the run.
  */
 export class Operator implements MemberOperator {
   private readonly options: OperatorOptions;
@@ -52,6 +60,7 @@ export class Operator implements MemberOperator {
   private readonly lateJoins = new Set<NodeId>();
   private completed = 0;
   private hasGivenUp = false;
+  private isAskingOnce = false;
 
   constructor(options: OperatorOptions) {
     this.options = options;
@@ -60,8 +69,9 @@ export class Operator implements MemberOperator {
   }
 
   /** Requests a change, and returns what will happen. Its completion is reported separately. */
-  want(node: NodeId, isMember: boolean, { via, overlaps, keepsRunning }: Removal = {}): string {
+  want(node: NodeId, isMember: boolean, { via, overlaps, keepsRunning, once }: Removal = {}): string {
     const { changes } = this.options;
+    if (this.cluster.retired !== undefined) return 'the operator has given up';
     const departure = this.cluster.departures.get(node);
     this.acknowledged.delete(node);
     if (isMember) this.unwanted.delete(node);
@@ -71,6 +81,7 @@ export class Operator implements MemberOperator {
         via,
         overlaps: overlaps === true && changes.overlapping !== false,
         keepsRunning: keepsRunning === true && changes.keepsRunning !== false,
+        once: once === true && changes.keepsRunning !== false,
       });
     }
     this.schedule();
@@ -87,6 +98,7 @@ export class Operator implements MemberOperator {
   async finish(): Promise<void> {
     const { cluster } = this;
     await this.untilIdle();
+    if (cluster.retired !== undefined) return;
     // A node that a late request has removed again never becomes ready, so it is replaced once more.
     for (const node of [...cluster.lateRemovals]) {
       if (
@@ -107,6 +119,10 @@ export class Operator implements MemberOperator {
 
   private get isOver(): boolean {
     return this.hasGivenUp || this.cluster.hasEnded;
+  }
+
+  private get hasNoLateRequests(): boolean {
+    return this.cluster.lateRemovals.size + this.lateJoins.size === 0;
   }
 
   private async untilIdle(): Promise<void> {
@@ -137,14 +153,14 @@ export class Operator implements MemberOperator {
 
   /** Starts the tasks that may start now. */
   private schedule(): void {
-    if (this.isOver) return;
     const { tasks, steps } = this;
+    if (this.isOver || this.cluster.retired !== undefined) return;
     // Joins come before removals, so no more nodes are absent than the nemesis removed at one time.
     for (const task of ['confirm', 'add', 'remove'] as const) {
       const nodes = this.cluster.nodes.map(({ id }) => id);
       for (const node of nodes.sort((a, b) => steps.failuresOf(a) - steps.failuresOf(b))) {
         const mayStart = tasks.size === 0 || (this.removals.get(node)?.overlaps && !tasks.has(node));
-        if (!mayStart || !this.isDue(task, node)) continue;
+        if (!mayStart || this.isAskingOnce || !this.isDue(task, node)) continue;
         tasks.set(node, task);
         void this[task](node)
           .catch((error: Error) => {
@@ -181,6 +197,9 @@ export class Operator implements MemberOperator {
         departure === 'leaving' && !this.acknowledged.has(node) && idle.length > (changes.minMembers ?? 1)
       );
     if (departure !== undefined || !unwanted.has(node)) return false;
+    // Nothing would complete another change afterwards, or replace a node that an earlier request removes late.
+    if (this.removals.get(node)!.once)
+      return tasks.size + cluster.departures.size === 0 && idle.length > minMembers && this.hasNoLateRequests;
     const certain = idle.filter(({ id }) => !cluster.departures.has(id));
     return certain.length > (this.removals.get(node)!.via ? (changes.minMembers ?? 1) : minMembers);
   }
@@ -196,10 +215,15 @@ export class Operator implements MemberOperator {
   private async remove(node: NodeId): Promise<void> {
     const { cluster, unwanted, removals } = this;
     const removal = removals.get(node)!;
-    const { via, keepsRunning } = removal;
+    const { via, keepsRunning, once } = removal;
     cluster.departures.set(node, 'leaving');
+    this.isAskingOnce = once === true;
     const outcome = await this.steps.attempt(node, this.leave, (id) => id === (via ?? id));
-    if (outcome === 'refused') cluster.departures.delete(node);
+    this.isAskingOnce = false;
+    if (outcome === 'refused') {
+      cluster.departures.delete(node);
+      if (once) unwanted.delete(node);
+    } else if (once) this.retire(node, outcome);
     else if (outcome === 'unknown') {
       cluster.lateRemovals.add(node);
       this.report(MEMBER_UNCONFIRMED, node, 'the request may still take effect');
@@ -210,6 +234,16 @@ export class Operator implements MemberOperator {
       this.report(MEMBER_UNCONFIRMED, node, `only ${via} has acknowledged the removal`);
       if (keepsRunning && unwanted.has(node)) this.acknowledged.add(node);
     }
+  }
+
+  /**
+   * The node keeps running with its data, so the old, the new and any joint configuration all have their quorum. Even an acknowledgement
+   * may come from an isolated leader.
+   */
+  private retire(node: NodeId, outcome: StepOutcome): void {
+    this.cluster.retired = node;
+    this.cluster.lateRemovals.add(node);
+    this.report(MEMBER_RETIRED, node, outcome === 'done' ? 'acknowledged' : 'unanswered');
   }
 
   /** Keeps a removal that `via` has not answered from the other members, which go on serving clients, until another change is due. */

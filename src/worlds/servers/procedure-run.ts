@@ -43,6 +43,8 @@ export class ProcedureRun {
   /** The distinct steps that have succeeded. A procedure that goes in circles adds none. */
   readonly completed = new Set<string>();
   losesWrites = false;
+  /** The failed step at which the operator has given up. */
+  abandonedAt: string | undefined;
   private readonly setting: ProcedureSetting;
   private readonly cluster: ServerCluster;
   private readonly random: RandomStream;
@@ -52,6 +54,8 @@ export class ProcedureRun {
   /** The nodes that have not caught up since their data was replaced. */
   private readonly behind = new Set<NodeLocation>();
   private isAbandoned = false;
+  /** Ends the function that `perform` runs. Set if the operator gives up at a failed step. */
+  private giveUp: (() => void) | undefined;
 
   constructor(setting: ProcedureSetting, operation: string, origin: NodeLocation, random: RandomStream) {
     this.setting = setting;
@@ -67,10 +71,17 @@ export class ProcedureRun {
     return steps.findLast(({ response }) => response !== 'none') ?? steps.at(-1)!;
   }
 
-  /** Repeats a function of the procedure until it succeeds. Then brings back the nodes that it has stopped. */
-  async perform(name: string, body: (steps: ProcedureSteps) => Promise<void>): Promise<void> {
+  /** Repeats a function of the procedure until it succeeds, or until the operator gives up. Then brings back the nodes that it has stopped. */
+  async perform(
+    name: string,
+    body: (steps: ProcedureSteps) => Promise<void>,
+    mayGiveUp = false,
+  ): Promise<void> {
     const steps = this.steps();
-    await this.repeat(this.origin, name, () => body(steps));
+    await new Promise<void>((resolve) => {
+      if (mayGiveUp && this.random.chance(1 / 2)) this.giveUp = resolve;
+      void this.repeat(this.origin, name, () => body(steps)).then(resolve);
+    });
     for (const node of this.stopped) if (this.cluster.held.has(node.id)) await steps.start(node);
     for (const node of [...this.stopped]) await steps.ready(node);
     if (this.setting.deployment.caughtUp) for (const node of [...this.behind]) await steps.caughtUp(node);
@@ -164,8 +175,22 @@ export class ProcedureRun {
         );
         this.behind.delete(node);
       },
-      step: (name, action) => this.step(this.origin, name, () => within(ATTEMPT_TIMEOUT_MS, action)),
+      step: (name, action) => this.step(this.origin, name, () => this.attempt(name, action)),
     };
+  }
+
+  /** Tries a step of the module once. If the operator gives up, the result never settles, so no later step runs. */
+  private async attempt<T>(name: string, action: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const outcome = within(ATTEMPT_TIMEOUT_MS, action);
+    if (this.giveUp === undefined || (await outcome.catch(() => false)) !== false) return outcome;
+    // Only the remaining steps could repair a node with replaced data or in a special mode. `pending` has this step and its caller.
+    const isSafe =
+      this.behind.size === 0 && this.pending.size === 2 && ![...this.cluster.modes.values()].some(Boolean);
+    if (!isSafe) return outcome;
+    this.abandonedAt = name;
+    this.pending.clear();
+    this.giveUp();
+    return new Promise<never>(() => {});
   }
 
   private async replace(node: NodeLocation, directory: string, source?: string): Promise<void> {

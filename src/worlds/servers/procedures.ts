@@ -9,7 +9,7 @@ import type { PendingChange } from '../../../histories/stuck-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { WIPE } from '../../core/world/maintenance-rules.ts';
 import { own } from '../../core/world/own.ts';
-import type { Procedure, ProcessDeployment } from '../../core/world/process-deployment.ts';
+import type { Procedure, ProcedureSteps, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { type RandomStream, randomOf } from '../../core/world/random.ts';
 import { ProcedureRun, type ProcedureSetting } from './procedure-run.ts';
 
@@ -132,13 +132,18 @@ export class Procedures {
     this.end(run, PROCEDURE_DEFERRED);
   }
 
-  private async complete(run: ProcedureRun, procedure: Pick<Procedure, 'run'>): Promise<void> {
+  private async complete(
+    run: ProcedureRun,
+    procedure: Pick<Procedure, 'run' | 'mayBeAbandoned'>,
+  ): Promise<void> {
     run.completed.clear();
-    await run.perform('run', async (steps) => {
+    const body = async (steps: ProcedureSteps) => {
       if (run.losesWrites) await steps.step('begin', async () => {});
       await procedure.run(run.origin, steps);
-    });
-    this.end(run, MAINTENANCE_DONE);
+    };
+    await run.perform('run', body, procedure.mayBeAbandoned && !run.losesWrites);
+    const { abandonedAt } = run;
+    this.end(run, MAINTENANCE_DONE, abandonedAt === undefined ? {} : { abandonedAt });
   }
 
   private end(run: ProcedureRun, f: string, details: object = {}): void {

@@ -84,6 +84,8 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   readonly lateRemovals = new Set<NodeId>();
   /** The nodes whose change was unfinished when healing ended. */
   readonly abandoned = new Set<NodeId>();
+  /** The node whose removal was requested only once. It may or may not be a member, so it need never become ready. */
+  retired: NodeId | undefined;
   /** Whether all faults have healed. */
   isRecovering = false;
   readonly versions: NodeVersions;
@@ -232,7 +234,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   async ready(id: NodeId): Promise<void> {
     const server = this.node(id);
     const limit = this.startLimit();
-    for (;;) {
+    while (id !== this.retired) {
       const failure = await this.probe(id);
       // After an exit, a successful check may have reached a different process.
       if (failure === undefined && server.exit === null) return;

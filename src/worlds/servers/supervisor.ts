@@ -28,7 +28,10 @@ const NAMES_DEPARTURE =
   /\b(?:left|not belongs? to|no longer belongs to|(?:not|no longer) in) (?:\w+ )?(?:cluster|group|configuration)\b/i;
 
 export interface SupervisorOptions {
-  readonly cluster: Pick<ServerCluster, 'start' | 'reportStart' | 'departures' | 'lateRemovals' | 'versions'>;
+  readonly cluster: Pick<
+    ServerCluster,
+    'start' | 'reportStart' | 'departures' | 'lateRemovals' | 'retired' | 'versions'
+  >;
   readonly deployment: Pick<ProcessDeployment, 'lastEnd' | 'mayEnd'>;
   /** Returns what the world knows that may explain an exit on this node. */
   circumstancesOf(node: NodeId): Circumstances;
@@ -129,7 +132,7 @@ export class Supervisor {
     if (!isDeparting && !cluster.lateRemovals.has(node)) return false;
     if (exit.code === 0) return true;
     const namesRemoval = NAMES_REMOVAL.test(exit.error) || NAMES_DEPARTURE.test(exit.error);
-    return isDeliberate(exit) && (departure === 'left' || namesRemoval);
+    return isDeliberate(exit) && (departure === 'left' || cluster.retired === node || namesRemoval);
   }
 
   /** Returns the restart delay. `isFirst` means that no other process of the node has exited since its start. */

@@ -47,6 +47,19 @@ test('wipes beyond the declared tolerance are rejected', async () => {
   expect(problemWithMaintenance({ toleratesWipes: true })).toContain('caughtUp');
 });
 
+test('an operator sometimes gives up at a failed step, and starts the stopped node again', async () => {
+  const nemeses = [
+    {
+      name: 'maintenance',
+      parameters: { kinds: 'procedure', procedures: 'move', interval: '200ms', duration: '200ms' },
+    },
+  ];
+  const { outcome, events } = await runStore('', { ...SINGLE, timeLimit: 4e9, nemeses }, 'abandoned');
+  const ends = events('done').map(({ value }) => (value as { abandonedAt?: string }).abandonedAt);
+  expect(new Set(ends)).toEqual(new Set(['ask twice', undefined]));
+  expect(outcome.valid).toBe(true);
+});
+
 test('a procedure keeps the data although kills interrupt it, and replays', async () => {
   const nemeses = [
     { name: 'maintenance', parameters: { kinds: 'procedure', procedures: 'move', interval: '1s' } },

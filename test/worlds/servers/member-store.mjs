@@ -15,7 +15,7 @@ export const system = {
   parameters: {
     mode: {
       type: 'choice',
-      of: ['plain', 'must-stop', 'never-joins'],
+      of: ['plain', 'must-stop', 'never-joins', 'unanswered', 'wedged'],
       default: 'plain',
       about: 'how it changes members',
     },
@@ -23,16 +23,24 @@ export const system = {
   deploy({ parameters: { mode } }) {
     const values = {};
     const staleCopies = new Map();
+    // In these modes a removal gets no response. It then takes its node out of service, or all nodes.
+    const removed = new Set();
+    const isOut = ({ id }) => (mode === 'wedged' ? removed.size > 0 : removed.has(id));
+    const unanswered = async ({ id }) => {
+      removed.add(id);
+      throw new Error('timeout');
+    };
     return {
       nodes: { default: 3, min: 3, max: 5 },
       startsWithin: 2e9,
       processes: () => [{ name: 'server', command: ['node', '-e', SERVER] }],
-      ready: isUp,
+      ready: async (node) => !removed.has(node.id) && isUp(node),
       leads: async ({ id }) => id === (staleCopies.has('n1') ? 'n2' : 'n1'),
       members: {
         ...(mode === 'must-stop' && { keepsRunning: false }),
         leave: async ({ id }) => Boolean(staleCopies.set(id, { ...values })),
         join: async ({ id }) => (mode === 'never-joins' ? 'busy' : staleCopies.delete(id) || true),
+        ...(['unanswered', 'wedged'].includes(mode) && { leave: unanswered }),
       },
       newClient({ nodes }) {
         let node;
@@ -41,7 +49,7 @@ export const system = {
             node = nodes.find((other) => other.id === id);
           },
           async invoke({ f, key, value }) {
-            if (!(await isUp(node))) return { type: 'fail', error: 'down' };
+            if (!(await isUp(node)) || isOut(node)) return { type: 'fail', error: 'down' };
             if (f === 'read') return { type: 'ok', value: (staleCopies.get(node.id) ?? values)[key] ?? null };
             values[key] = value;
             return { type: 'ok' };

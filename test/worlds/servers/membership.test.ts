@@ -34,3 +34,17 @@ test('a node that cannot join again is a violation that names the step and its l
     /never joined the cluster: .* the step \w+ did not succeed .* Its last response was "busy"/,
   );
 });
+
+const abandon = (mode: string) =>
+  runServers(STORE, 'membership:kinds=abandon,interval=500ms', { rate: 30, systemParameters: { mode } });
+
+test('a removal that is asked for once is neither repeated nor undone, and its node need not recover', async () => {
+  const { outcome, noticed } = await abandon('unanswered');
+  expect(outcome.valid).toBe(true);
+  const steps = noticed.map(({ f }) => f).filter((f) => /^members\/(?!leave|join$)/.test(f));
+  expect(steps).toEqual(['members/unanswered', 'members/retired']);
+});
+
+test('the other nodes must recover from a removal that is asked for once', async () => {
+  expect((await abandon('wedged')).found).toEqual(['never-recovered']);
+});

@@ -3,7 +3,7 @@ import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
 import { RESTART } from '../../../../histories/fault-events.ts';
 import { PROCEDURE_STEP } from '../../../../histories/maintenance-events.ts';
-import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
+import { MEMBER_LEFT, MEMBER_RETIRED, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
@@ -121,15 +121,25 @@ export class RunState implements Monitor {
     return this.phase === 'healing' || this.phase === 'healed';
   }
 
-  /** The nodes that clients connect to, without those that have crashed permanently. */
+  /** The nodes that clients connect to, without those that have crashed permanently or may have been removed permanently. */
   get liveNodes(): NodeId[] {
-    return this.test.workloadOptions.nodes.filter((node) => !this.excuses.gone.has(node));
+    return this.test.workloadOptions.nodes.filter(this.isLive);
   }
 
   /** Like `liveNodes`, including the nodes without clients. */
   get liveServers(): NodeId[] {
-    return this.world.nodes.filter((node) => !this.excuses.gone.has(node));
+    return this.world.nodes.filter(this.isLive);
   }
+
+  /** After healing, the clients of a node that may have been removed permanently use another node of its group. */
+  readonly reroute = (node: NodeId): NodeId => {
+    if (node !== this.excuses.retired || this.phase !== 'healed') return node;
+    const group = this.test.topology.find(({ nodes }) => nodes.includes(node));
+    return group?.nodes.find(this.isLive) ?? node;
+  };
+
+  private readonly isLive = (node: NodeId): boolean =>
+    !this.excuses.gone.has(node) && node !== this.excuses.retired;
 
   /** Whether a fault that is in effect on a node explains a symptom. */
   explains(node: NodeId, symptom: Symptom): boolean {
@@ -156,7 +166,7 @@ export class RunState implements Monitor {
     if (f === PROGRAM_OUTPUT) return;
     this.hasCrashed ||= this.crashes.observe(this.eventOf(observation)) !== null;
     // A removal must end a probe at once.
-    if (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED) this.disrupt();
+    if (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED || f === MEMBER_RETIRED) this.disrupt();
   }
 
   onEvent(event: Op): void {

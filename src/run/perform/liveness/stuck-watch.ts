@@ -150,7 +150,9 @@ export class StuckWatch implements Monitor {
     const silence = isStillUnready ? unready : this.newSilence();
     // A removed node need not respond. Healing replaces a node that was removed late.
     const mayBeRemoved = () =>
-      excuses.departed.has(node) || (before !== undefined && excuses.possiblyRemoved.has(node));
+      excuses.departed.has(node) ||
+      excuses.retired === node ||
+      (before !== undefined && excuses.possiblyRemoved.has(node));
     const mustRespond = () =>
       !mayBeRemoved() &&
       (this.isUnexplained(silence, before) ||

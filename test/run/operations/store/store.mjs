@@ -10,8 +10,13 @@ const proceduresOf = (variant, operator) => ({
   move: {
     about: 'moves the data of a node to a new disk',
     changesVersion: variant === 'versioned',
+    mayBeAbandoned: variant === 'abandoned',
     async run(node, { stop, save, erase, restore, start, step }) {
       if (variant !== 'careless') await stop(node);
+      if (variant === 'abandoned') {
+        let attempts = 0;
+        return step('ask twice', async () => ++attempts > 1);
+      }
       if (variant.startsWith('operated')) await step('ask the peers', async () => operator.hasRecovered);
       await save(node);
       await erase(node);

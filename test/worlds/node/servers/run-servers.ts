@@ -14,6 +14,7 @@ export interface Judged {
   readonly found: readonly string[];
   /** What the world noticed by itself, and the faults. */
   readonly noticed: readonly Op[];
+  readonly history: readonly Op[];
 }
 
 /** Runs servers in the simulator for some seconds, under the nemeses of this text. */
@@ -35,6 +36,7 @@ export async function runServers(
   return {
     outcome,
     found: outcome.verdicts.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)),
+    history: events,
     noticed: events.filter(({ process }) => process === 'nemesis'),
   };
 }
