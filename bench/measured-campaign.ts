@@ -51,9 +51,9 @@ export async function warm(threads: number, text: string): Promise<Executor> {
 
 /** Has each thread of a pool perform such runs. */
 export async function warmUp(pool: RunPool, text: string): Promise<void> {
-  const { spec } = readCampaign(`${text}1`, 'warm.yaml', registry).cells[0]!.resolved;
+  const { spec } = readCampaign(`${text}1`, 'warm.yaml', registry).tests[0]!.resolved;
   const seeds = Array.from({ length: WARM_RUNS }, (_, i) => 1_000_000 + i);
-  const chunk = { cell: 'warm', spec, seeds, untilInvalid: false };
+  const chunk = { testId: 'warm', spec, seeds, untilInvalid: false };
   // One for each thread: one that is busy is given no second.
   await Promise.all(Array.from({ length: pool.threads }, () => performChunk(chunk, new Driver(pool))));
 }

@@ -19,8 +19,8 @@ function campaignOf(version: string, ...parameters: string[]) {
 }
 
 async function syncModes(version: string, ...parameters: string[]): Promise<unknown[]> {
-  const { cells } = await campaignOf(version, ...parameters);
-  return cells.map(({ resolved }) => resolved.spec.systemParameters.sync);
+  const { tests } = await campaignOf(version, ...parameters);
+  return tests.map(({ resolved }) => resolved.spec.systemParameters.sync);
 }
 
 test('a general campaign has the variants that the installed version supports', async () => {

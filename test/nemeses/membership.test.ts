@@ -5,7 +5,7 @@ import { type MemberRules, memberRulesOf } from '../../src/core/world/member-rul
 import { readParameters } from '../../src/core/world/parameters.ts';
 import { randomOf } from '../../src/core/world/random.ts';
 import { BENIGN } from '../../src/core/world/system-model.ts';
-import { memberChanges } from '../../src/search/campaign/general/draw-membership.ts';
+import { memberChanges } from '../../src/search/campaign/general/operator-tasks.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
@@ -17,7 +17,7 @@ function drawMembership(
   return memberChanges(style)({
     ...setting,
     deployment,
-    cell: {},
+    test: { memberRules: setting.changes, workload: { name: 'set' } },
     model: { ...BENIGN, network: 'fair-loss' },
     avoided: new Map(),
     failover: 1e9,

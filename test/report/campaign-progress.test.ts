@@ -48,8 +48,8 @@ test('how many runs are left is said only where it is known', async () => {
   const system = 'systems: [{ system: idempotent-rpc, bugs: [dedupe-lost-at-crash] }]\nseeds: 1..100\n';
   const known = new CampaignRun(campaignOf(system), store, false);
   expect(progressLine(known, WORKERS)).toMatch(/^0 of 100 runs/);
-  const [cell] = known.campaign.cells;
-  const cells = [{ ...cell!, cellFailures: 1 }];
-  const ending = new CampaignRun({ ...known.campaign, name: 'ending', cells }, store, false);
+  const [planned] = known.campaign.tests;
+  const tests = [{ ...planned!, maxFailures: 1 }];
+  const ending = new CampaignRun({ ...known.campaign, name: 'ending', tests }, store, false);
   expect(progressLine(ending, WORKERS)).toMatch(/^0 runs/);
 });

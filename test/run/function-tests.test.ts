@@ -55,13 +55,13 @@ test('long', async ({ host, sleep, always, record }) => { ${act} await sleep('1 
 
 test('a campaign runs all tests of a file, without its nemeses and nodes', async () => {
   const text = `systems: [${file}, raft]\nnodes: 3\nnemeses: [[kill], [partition]]\nseeds: 1..2\n`;
-  const { cells } = readCampaign(
+  const { tests } = readCampaign(
     text,
     'nightly.yaml',
     await registryWithAll([{ system: file }, { system: 'raft' }]),
   );
-  const tests = cells.map(({ resolved: { spec } }) => [spec.workload, spec.nemeses.map(({ name }) => name)]);
-  expect(tests).toEqual([
+  const specs = tests.map(({ resolved: { spec } }) => [spec.workload, spec.nemeses.map(({ name }) => name)]);
+  expect(specs).toEqual([
     ['no count is lost', []],
     ['it answers', []],
     ['register', ['kill']],
@@ -72,7 +72,7 @@ test('a campaign runs all tests of a file, without its nemeses and nodes', async
 test("a campaign's settings apply to function tests, except the time limit", async () => {
   const registry = await registryWithAll([{ system: file }]);
   const specOf = (settings: string) =>
-    readCampaign(`systems: [${file}]\nseeds: 1\n${settings}`, 'nightly.yaml', registry).cells[0]!.resolved
+    readCampaign(`systems: [${file}]\nseeds: 1\n${settings}`, 'nightly.yaml', registry).tests[0]!.resolved
       .spec;
   expect(specOf('interleave: 7\nfileSystem: btrfs\nsemantics: 6\nstrict: true\ntimeLimit: 1s')).toEqual({
     ...specOf(''),

@@ -56,12 +56,12 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
   test('a run of the general campaign finds the duplicate of a retry, and passes without the retry', async () => {
     const system = join(examples(), 'redis.mjs');
     const registry = await registryWith({ system });
-    const [cell] = generalCampaign(registry, {
+    const [planned] = generalCampaign(registry, {
       system,
       parameters: {},
       seeds: { ranges: [{ from: 1, to: 30 }] },
-    }).cells;
-    const spec = Array.from({ length: 30 }, (_, i) => cell!.draw!(i + 1).spec).find(({ nemeses }) =>
+    }).tests;
+    const spec = Array.from({ length: 30 }, (_, i) => planned!.draw!(i + 1).spec).find(({ nemeses }) =>
       nemeses.some(({ parameters }) => parameters.kind === 'lost-responses'),
     );
     const isValid = async (retries: number) =>

@@ -74,17 +74,17 @@ export async function campaign(
   terminal: Terminal,
 ): Promise<number> {
   const declared = await readCampaign(file, flags);
-  const cells = declared.cells.map((cell) => {
-    if (!flags.strict) return cell;
-    const { resolved, draw } = cell;
+  const tests = declared.tests.map((test) => {
+    if (!flags.strict) return test;
+    const { resolved, draw } = test;
     return {
-      ...cell,
+      ...test,
       resolved: withStrictMode(resolved),
       draw: draw && ((seed: Seed, guidance?: Guidance) => withStrictMode(draw(seed, guidance))),
     };
   });
   const budget = flags.budget === undefined ? {} : { time: parseDuration(flags.budget, '--budget') };
-  const planned = { ...declared, cells, stop: { ...declared.stop, ...budget } };
+  const planned = { ...declared, tests, stop: { ...declared.stop, ...budget } };
   const knownFindings = knownFindingsOf(flags, planned);
   const store = new Store(flags.store);
   store.prepare();
@@ -192,11 +192,11 @@ async function extensionOf(system: string, flags: CampaignFlags): Promise<Extens
 /** Creates the executor for the runs: local threads, or the workers of a queue. */
 async function executorOf(
   { queue, threads }: CampaignFlags,
-  { name, cells }: Campaign,
+  { name, tests }: Campaign,
   { err, paintErr }: Terminal,
 ): Promise<Executor> {
   if (queue === undefined) {
-    const specs = cells.map(({ resolved }) => resolved.spec);
+    const specs = tests.map(({ resolved }) => resolved.spec);
     return localExecutor(poolFor(specs, threads));
   }
   if (threads !== undefined)
@@ -251,15 +251,16 @@ async function runWithLiveView(run: CampaignRun, executor: Executor, terminal: T
 }
 
 function intro(
-  { campaign: { cells, name, expect }, resumed, otherBuild, cells: tests }: CampaignRun,
+  { campaign: { name, expect }, resumed, otherBuild, tests: byId }: CampaignRun,
   { where }: Executor,
 ): string {
+  const tests = [...byId.values()];
   const scope =
     expect === 'bugs-found'
       ? 'every bug must be found, and correct systems must pass'
-      : `seeds ${formatSeeds(cells[0]!.seeds)}`;
-  const exploredNote = cells.some(({ explored }) => explored) ? ', explored' : '';
-  const lines = [`campaign ${name}: ${counted(tests.size, 'test')} on ${where}, ${scope}${exploredNote}`];
+      : `seeds ${formatSeeds(tests[0]!.seeds)}`;
+  const exploredNote = tests.some(({ explored }) => explored) ? ', explored' : '';
+  const lines = [`campaign ${name}: ${counted(tests.length, 'test')} on ${where}, ${scope}${exploredNote}`];
   if (resumed > 0) lines.push(`resuming after ${counted(resumed, 'run')} (--fresh starts over)`);
   if (otherBuild !== undefined)
     lines.push(
@@ -271,14 +272,14 @@ function intro(
 }
 
 function findingReport(
-  { cells, tally, known: knownFindings, subjects, storeError, versions }: CampaignRun,
+  { tests, tally, known: knownFindings, subjects, storeError, versions }: CampaignRun,
   store: Store,
   terminal: Terminal,
 ): FindingReport {
   const pointersOf = (finding: Finding): Pointer[] => {
     const { smallest: run, fastest } = finding;
-    const { seed, cell, native } = fastest;
-    const { resolved, draw } = cells.get(cell)!;
+    const { seed, testId, native } = fastest;
+    const { resolved, draw } = tests.get(testId)!;
     // A drawn run depends on earlier runs, so its seed does not identify it.
     const isLost = run === undefined && draw !== undefined && storeError !== undefined;
     const replay = isLost

@@ -46,6 +46,8 @@ export const CAMPAIGN = {
     repeated: true,
   },
   '--param <name=value>': { help: 'for a server: a parameter of every run; may be repeated', repeated: true },
+  '--nodes <sizes>':
+    'for a server: the cluster sizes, such as 7 or 3,5 (default: all that it permits, up to 7)',
   '--keep-config': 'for a server: use only its defaults and --param; draw no variants or settings',
   '--upgrade-from <dir>': 'for a server: also test upgrades from the release in this directory',
   '--threads <n>': THREADS,

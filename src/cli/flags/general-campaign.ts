@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
+import type { Campaign, CampaignTest } from '../../core/spec/campaign/campaign.ts';
 import { endless, seedRange } from '../../core/spec/campaign/seed-plan.ts';
 import { parametersIn } from '../../core/spec/settings/typed-text.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
@@ -9,9 +9,9 @@ import { programsOf } from '../../run/judging/judge.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWithAll } from '../../run/user-files/registry-with.ts';
 import { versionsOf, whyUnsupported } from '../../run/worlds/upgrades.ts';
-import { deployed } from '../../search/campaign/general/cluster.ts';
-import { UPGRADES } from '../../search/campaign/general/families.ts';
 import { generalCampaign } from '../../search/campaign/general/general-campaign.ts';
+import { UPGRADES } from '../../search/campaign/general/scenarios.ts';
+import { deployed } from '../../search/campaign/general/subject.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { isOlder } from '../../worlds/local/npm-packages.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
@@ -51,35 +51,41 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
     system,
     parameters,
     workloads: flags.workload,
+    nodes: flags.nodes === undefined ? undefined : readSizes(flags.nodes),
     keepsConfig: flags.keepConfig,
     upgradeFrom: flags.upgradeFrom,
     seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
     time: flags.budget === undefined ? defaultBudget : parseDuration(flags.budget, '--budget'),
   });
-  const reasons = campaign.cells.map((cell) => whyTooOld(cell) ?? whyNoUpgrade(cell, flags.upgradeFrom));
-  const cells = campaign.cells.filter((_, i) => !reasons[i]);
-  if (cells.length === 0) throw new UsageError(`${system}: ${reasons[0]}`);
-  if (flags.upgradeFrom !== undefined) requireUpgrade(cells, flags.upgradeFrom);
-  const omitted = campaign.cells.flatMap((cell, i) =>
-    reasons[i] ? `${variantOf(cell, parameters)}: ${reasons[i]}` : [],
+  const reasons = campaign.tests.map((test) => whyTooOld(test) ?? whyNoUpgrade(test, flags.upgradeFrom));
+  const tests = campaign.tests.filter((_, i) => !reasons[i]);
+  if (tests.length === 0) throw new UsageError(`${system}: ${reasons[0]}`);
+  if (flags.upgradeFrom !== undefined) requireUpgrade(tests, flags.upgradeFrom);
+  const omitted = campaign.tests.flatMap((test, i) =>
+    reasons[i] ? `${variantOf(test, parameters)}: ${reasons[i]}` : [],
   );
-  return { ...campaign, cells, omitted: [...new Set(omitted)] };
+  return { ...campaign, tests, omitted: [...new Set(omitted)] };
 }
 
-/** Names a cell's variant by the parameters that the user has not given. */
-function variantOf({ resolved: { spec } }: Cell, given: object): string {
+/** Parses the value of `--nodes`. The result is sorted, since it names the campaign. */
+function readSizes(text: string): number[] {
+  return [...new Set(text.split(',').map((size) => readCount(size, '--nodes')))].sort((a, b) => a - b);
+}
+
+/** Names a test's variant by the parameters that the user has not given. */
+function variantOf({ resolved: { spec } }: CampaignTest, given: object): string {
   const parameters = Object.entries(spec.systemParameters).filter(([name]) => !Object.hasOwn(given, name));
   return parameters.map((pair) => pair.join('=')).join(' ') || 'the default variant';
 }
 
-function whyNoUpgrade({ resolved: test }: Cell, upgradeFrom: string | undefined): string | undefined {
+function whyNoUpgrade({ resolved: test }: CampaignTest, upgradeFrom: string | undefined): string | undefined {
   if (upgradeFrom === undefined || test.kind !== 'system') return undefined;
   return whyUnsupported(test, deployed(test).deployment, upgradeFrom);
 }
 
 /** Throws a `UsageError` before the first run if the campaign would test no upgrade. */
-function requireUpgrade(cells: readonly Cell[], upgradeFrom: string): void {
-  const test = cells.find(({ focuses }) => focuses?.has(UPGRADES))?.resolved;
+function requireUpgrade(tests: readonly CampaignTest[], upgradeFrom: string): void {
+  const test = tests.find(({ scenarios }) => scenarios?.has(UPGRADES))?.resolved;
   if (test?.kind !== 'system')
     throw new UsageError(
       '--upgrade-from needs a system whose nodes may restart, and a workload other than compare',
@@ -91,7 +97,7 @@ function requireUpgrade(cells: readonly Cell[], upgradeFrom: string): void {
  * Returns why the installed server is too old for this variant. Returns undefined if it is new enough, or if its version
  * is unknown.
  */
-function whyTooOld({ resolved }: Cell): string | undefined {
+function whyTooOld({ resolved }: CampaignTest): string | undefined {
   for (const program of resolved.kind === 'system' ? programsOf(resolved) : []) {
     if (program.since === undefined) continue;
     const version = versionOf(program);
@@ -103,7 +109,7 @@ function whyTooOld({ resolved }: Cell): string | undefined {
 
 /** Throws a `UsageError` for a flag that applies only to the general campaign of a server. */
 export function rejectServerFlags(flags: CampaignFlags): void {
-  const flag = (['seed', 'workload', 'param', 'keepConfig', 'upgradeFrom'] as const).find(
+  const flag = (['seed', 'workload', 'param', 'nodes', 'keepConfig', 'upgradeFrom'] as const).find(
     (name) => flags[name] !== undefined,
   );
   if (flag !== undefined)

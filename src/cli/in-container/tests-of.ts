@@ -26,10 +26,10 @@ export interface NamedTest extends Pick<SpecInput, 'system' | 'traced'> {
 export async function resolvedTests(command: Command): Promise<ResolvedSpec[]> {
   const campaign = campaignOf(command);
   if (campaign !== undefined) {
-    const { cells } = namesServer(campaign)
+    const { tests } = namesServer(campaign)
       ? await readGeneralCampaign(campaign, command.opts())
       : await readCampaignFile(campaign, registryWithAll);
-    return cells.map(({ resolved }) => resolved);
+    return tests.map(({ resolved }) => resolved);
   }
   if (isTest(command)) {
     const flags = command.opts<TestFlags>();

@@ -80,7 +80,7 @@ export function verdictAndAdvice(
   const longer = `Run longer: ${budgetFlag(3 * timeOf(run))}`;
   const rarest = run.tally.draws.rarestIn(run.tally.plan!);
   if (hasLevelledOff && rarest !== undefined && rarest.runs < MIN_RUNS_PER_FAULT) {
-    const [fault] = describeGaps([faultGap(rarest.card)]);
+    const [fault] = describeGaps([faultGap(rarest.fault)]);
     return `${verdict}${but} too short for rare bugs: only ${counted(rarest.runs, 'run')} tested ${printable(fault!)}. ${longer}`;
   }
   if (hasLevelledOff)

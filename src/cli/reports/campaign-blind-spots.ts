@@ -8,7 +8,7 @@ import type { RunSummary } from '../../search/campaign/chunk.ts';
 import { describeGaps } from '../../search/campaign/general/gaps.ts';
 import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
 import { unverifiedIn } from './campaign-outcome.ts';
-import { cellName } from './cell-table.ts';
+import { testName } from './test-table.ts';
 
 /** The most blind spots that a summary describes. It only names the rest. */
 const MAX_DESCRIBED = { general: 4, file: 20 };
@@ -17,12 +17,12 @@ const GUARANTEE = 'unchecked-guarantee';
 
 /** Formats the blind spots of a campaign by group, first those of the whole campaign and then those of single runs. */
 export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): string {
-  const { tally, cells } = run;
-  const nameOf = ({ cell }: RunSummary) => cellName(cells.get(cell)!.resolved);
-  const uncovered = [...tally.cells.values()]
-    .flatMap((cell) => cell.blindSpots.uncovered)
+  const { tally, tests } = run;
+  const nameOf = ({ testId }: RunSummary) => testName(tests.get(testId)!.resolved);
+  const uncovered = [...tally.tests.values()]
+    .flatMap((test) => test.blindSpots.uncovered)
     .map((spot) =>
-      cells.size === 1 || spot.isGap ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` },
+      tests.size === 1 || spot.isGap ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` },
     );
   const isStrict = [...tally.specs.values()].some(({ strict }) => strict);
   const rejected = new Set(unverifiedIn(run).map(({ name }) => name));
@@ -42,7 +42,7 @@ export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): s
     ...blindSpotLines(described, ({ line }) => line, isStrict),
     ...(rest.length > 0 ? [printable(`and ${rest.length} more, which --json describes: ${names}`)] : []),
   ];
-  const accepted = [...tally.cells.values()].flatMap((cell) => cell.blindSpots.accepted);
+  const accepted = [...tally.tests.values()].flatMap((test) => test.blindSpots.accepted);
   const remarks = remarkLines({
     accepted: [...new Map(accepted.map((spot) => [`${spot.name} ${spot.reason}`, spot])).values()],
     limits: tally.blindSpots.limits,

@@ -61,7 +61,7 @@ export function detailLines(tally: Tally): string[] {
       return `${system}: ${grouped(succeeded)} of ${counted(commands, 'command')} succeeded at least once${rest}`;
     }),
     ...remarkLines({
-      closedGaps: [...tally.cells.values()].flatMap((cell) => cell.blindSpots.closedGaps),
+      closedGaps: [...tally.tests.values()].flatMap((test) => test.blindSpots.closedGaps),
       excusedExits: blindSpots.excusedExits,
       limits: blindSpots.limits,
     }),

@@ -10,14 +10,14 @@ import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunSummary } from '../../search/campaign/chunk.ts';
 import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
-import type { CellCounts } from '../../search/campaign/tally.ts';
+import type { TestCounts } from '../../search/campaign/tally.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isCertain, isFailing } from './finding-list.ts';
 
 /** Whether a test's results match the campaign's expectation. */
 export function asExpected(
   spec: Pick<TestSpec, 'bugs'> & Strictness,
-  counts: CellCounts,
+  counts: TestCounts,
   { expect }: Pick<Campaign, 'expect'>,
 ): boolean {
   if (expect === 'bugs-found' && spec.bugs.length > 0) return counts.invalid > 0;
@@ -26,7 +26,7 @@ export function asExpected(
 }
 
 /** Whether a run or a failover probe of a test has not passed. */
-export function hasFailure({ runs, valid, failedProbes }: CellCounts): boolean {
+export function hasFailure({ runs, valid, failedProbes }: TestCounts): boolean {
   return valid < runs || failedProbes > 0;
 }
 
@@ -35,10 +35,10 @@ export function hasFailure({ runs, valid, failedProbes }: CellCounts): boolean {
  * seeded bugs passes only if it finds them all.
  */
 export function exitCodeOf(run: CampaignRun, isUpdated: boolean): number {
-  const { campaign: planned, cells, tally, known: knownFindings } = run;
+  const { campaign: planned, tests, tally, known: knownFindings } = run;
   if (planned.expect === 'bugs-found') {
-    const isExpected = [...cells].every(([id, { resolved }]) =>
-      asExpected(resolved.spec, tally.cells.get(id)!, planned),
+    const isExpected = [...tests].every(([id, { resolved }]) =>
+      asExpected(resolved.spec, tally.tests.get(id)!, planned),
     );
     return isExpected ? EXIT.valid : EXIT.invalid;
   }
@@ -63,9 +63,9 @@ export function exitCodeOf(run: CampaignRun, isUpdated: boolean): number {
 const MIN_DRAWS = 3;
 
 /** The blind spots which show that a test did not verify what it declared. The faults of a drawn test are Momus's choice. */
-export function unverifiedIn({ cells, tally }: CampaignRun): SharedBlindSpot<RunSummary>[] {
-  const tests = [...cells].flatMap(([id, { draw, resolved }]) => {
-    const { runs, blindSpots } = tally.cells.get(id)!;
+export function unverifiedIn({ tests, tally }: CampaignRun): SharedBlindSpot<RunSummary>[] {
+  const tested = [...tests].flatMap(([id, { draw, resolved }]) => {
+    const { runs, blindSpots } = tally.tests.get(id)!;
     const spots = unverified(blindSpots.lasting, resolved.spec);
     const isDrawn = draw !== undefined;
     return runs === 0
@@ -73,16 +73,16 @@ export function unverifiedIn({ cells, tally }: CampaignRun): SharedBlindSpot<Run
       : { isDrawn, spots: spots.filter((spot) => !isDrawn || groupOf(spot) !== 'no-fault') };
   });
   const isEverywhere = ({ name }: BlindSpot) =>
-    tests.every(({ spots }) => spots.some((spot) => spot.name === name));
-  return tests.flatMap(({ isDrawn, spots }) =>
+    tested.every(({ spots }) => spots.some((spot) => spot.name === name));
+  return tested.flatMap(({ isDrawn, spots }) =>
     spots.filter((spot) => !isDrawn || spot.runs >= MIN_DRAWS || isEverywhere(spot)),
   );
 }
 
 /** Whether all runs of some test were `unknown`. No known finding excuses that. */
-export function hasUndecidedTest({ cells, tally }: CampaignRun): boolean {
-  return [...cells].some(([id, { draw }]) => {
-    const { runs, unknown } = tally.cells.get(id)!;
+export function hasUndecidedTest({ tests, tally }: CampaignRun): boolean {
+  return [...tests].some(([id, { draw }]) => {
+    const { runs, unknown } = tally.tests.get(id)!;
     return runs === unknown && runs >= (draw === undefined ? 1 : MIN_DRAWS);
   });
 }
@@ -94,20 +94,20 @@ export function hasTestedNothing({ tally: { total } }: CampaignRun): boolean {
 
 /** Counts the tests of a campaign file that have no run. A general campaign may only sample its tests. */
 export function untestedIn(run: CampaignRun): number {
-  const { cells, tally } = run;
+  const { tests, tally } = run;
   // A known crash during the boot leaves all tests of a general campaign untested.
-  if (run.isGeneral && hasTestedNothing(run)) return cells.size;
-  return [...cells].filter(([id, { draw }]) => draw === undefined && tally.cells.get(id)!.runs === 0).length;
+  if (run.isGeneral && hasTestedNothing(run)) return tests.size;
+  return [...tests].filter(([id, { draw }]) => draw === undefined && tally.tests.get(id)!.runs === 0).length;
 }
 
 /** Counts the tests that are `unknown` because no run covered a goal, gap, guarantee or capability. */
 export function uncoveredTests(run: CampaignRun): number {
-  const { cells, tally, isOpenEnded } = run;
-  const unverifiedCells = new Set(unverifiedIn(run).map(({ first }) => first.cell));
-  return [...cells].filter(
+  const { tests, tally, isOpenEnded } = run;
+  const unverifiedTests = new Set(unverifiedIn(run).map(({ first }) => first.testId));
+  return [...tests].filter(
     ([id, { resolved }]) =>
-      unverifiedCells.has(id) ||
-      intolerable(tally.cells.get(id)!.blindSpots.uncovered, resolved.spec).length > 0 ||
+      unverifiedTests.has(id) ||
+      intolerable(tally.tests.get(id)!.blindSpots.uncovered, resolved.spec).length > 0 ||
       tally.coverage.failsStrictMode(resolved.spec, isOpenEnded),
   ).length;
 }

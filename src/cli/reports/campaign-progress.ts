@@ -48,7 +48,7 @@ export function progressLine(run: CampaignRun, executor: Workers): string {
 }
 
 function progress(run: CampaignRun, executor: Workers): string[] {
-  const { tally, total, cells, testsDone, phase } = run;
+  const { tally, total, tests, testsDone, phase } = run;
   const { where } = executor;
   const { runs } = tally.total;
   const rate = (runs - run.resumed) / (run.elapsedNow / 1e3);
@@ -56,8 +56,8 @@ function progress(run: CampaignRun, executor: Workers): string[] {
   const left = run.elapsedNow < STABLE_RATE_AFTER_MS ? undefined : timeLeft(run, rate);
   return [
     ...(phase === 'searching' && !run.isGeneral ? [] : [PHASES[phase]]),
-    ...(cells.size > 1 && !run.isEndless
-      ? [`${grouped(testsDone)} of ${counted(cells.size, 'test')} done`]
+    ...(tests.size > 1 && !run.isEndless
+      ? [`${grouped(testsDone)} of ${counted(tests.size, 'test')} done`]
       : []),
     Number.isFinite(total) ? `${grouped(runs)} of ${counted(total, 'run')}` : counted(runs, 'run'),
     runs > run.resumed ? `${rateText(rate)} on ${where}` : `starting on ${where}`,
@@ -73,7 +73,7 @@ export function liveView(run: CampaignRun, executor: Workers, { paint, width }: 
   const { tally, total, campaign } = run;
   const { time } = campaign.stop;
   const byTime = time === undefined ? 0 : (run.elapsed * MILLISECOND) / time;
-  const byRuns = Number.isFinite(total) ? tally.total.runs / total : run.testsDone / run.cells.size;
+  const byRuns = Number.isFinite(total) ? tally.total.runs / total : run.testsDone / run.tests.size;
   const fraction = Math.min(1, Math.max(byRuns, byTime));
   const length = Math.max(0, width - ' 100 %'.length);
   const filled = Math.floor(fraction * length);

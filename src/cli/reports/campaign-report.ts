@@ -17,9 +17,9 @@ import {
   untestedIn,
 } from './campaign-outcome.ts';
 import { formatCoarseDuration, rateText } from './campaign-progress.ts';
-import { cellName, cellTable } from './cell-table.ts';
 import { faultTable } from './fault-table.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
+import { testName, testTable } from './test-table.ts';
 
 const MAX_AVOIDED = 5;
 
@@ -45,7 +45,7 @@ export function campaignReport(
   const coverage = [
     run.isGeneral
       ? [faultTable(run.tally, style), ...wrapped(testedLines(run))]
-      : [cellTable(run, style, isStopped), ...wrapped(others.length > 0 ? [] : guaranteeLines(only))],
+      : [testTable(run, style, isStopped), ...wrapped(others.length > 0 ? [] : guaranteeLines(only))],
     [campaignBlindSpots(run, style)],
   ];
   const sections = [
@@ -68,16 +68,17 @@ export function campaignReport(
 function testedLines({ tally, campaign }: CampaignRun): string[] {
   const runs = new Map<string, number>();
   for (const [id, { workload }] of tally.specs)
-    runs.set(workload, (runs.get(workload) ?? 0) + tally.cells.get(id)!.runs);
+    runs.set(workload, (runs.get(workload) ?? 0) + tally.tests.get(id)!.runs);
   const workloads = [...runs]
     .filter(([, count]) => count > 0)
     .map(([name, count]) => `${name} ${grouped(count)}`);
   const [{ leaderChanges } = {}] = tally.coverage.struck.values();
   const [guarantees = {}] = tally.coverage.guarantees.values();
-  const failover = Math.max(0, ...campaign.cells.map((cell) => cell.failover?.measured ?? 0));
+  const failover = Math.max(0, ...campaign.tests.map((test) => test.failover?.measured ?? 0));
   const avoided = avoidedIn(tally).map(({ name }) => name);
   const more = avoided.length > MAX_AVOIDED ? [`and ${avoided.length - MAX_AVOIDED} more`] : [];
   const lines = {
+    'cluster sizes': Object.keys(tally.draws.sizes),
     'leader changes': leaderChanges === undefined ? [] : [grouped(leaderChanges)],
     'failover time': failover === 0 ? [] : [`${failover / SECOND} s`],
   };
@@ -120,8 +121,8 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Style): 
     rateText((total.runs - run.resumed) / (run.elapsedNow / 1e3)),
   ];
   const stopped = run.stopped.all.map(
-    ({ cell, seed, trial }) =>
-      `${cellName(run.cells.get(cell)!.resolved)} seed ${seed}${trial === undefined ? '' : `, trial ${trial}`}`,
+    ({ testId, seed, trial }) =>
+      `${testName(run.tests.get(testId)!.resolved)} seed ${seed}${trial === undefined ? '' : `, trial ${trial}`}`,
   );
   const isUsualEnd = ENDINGS[ending] === '' || (run.isGeneral && ending === 'time');
   return [
@@ -137,14 +138,14 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Style): 
 /** The last lines for a campaign file. */
 function fileVerdict(run: CampaignRun, ending: Ending, { paint }: Style): string[] {
   const lines: string[] = [];
-  const neverRan = [...run.tally.cells.values()].filter(({ runs }) => runs === 0).length;
+  const neverRan = [...run.tally.tests.values()].filter(({ runs }) => runs === 0).length;
   const uncovered = uncoveredTests(run);
-  const mode = [...run.cells.values()].some(({ resolved }) => resolved.spec.strict) ? ' in strict mode' : '';
+  const mode = [...run.tests.values()].some(({ resolved }) => resolved.spec.strict) ? ' in strict mode' : '';
   if (uncovered > 0)
     lines.push(`  ${paint.yellow(`? unknown${mode}: ${counted(uncovered, 'test')} with blind spots`)}`);
   if (neverRan > 0)
     lines.push(
-      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
+      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown: ' : ''}${grouped(neverRan)} of ${counted(run.tests.size, 'test')} never ran`)}`,
     );
   if (run.known === undefined) return lines;
   const newCount = run.tally.findings.all.filter(({ status }) => status === 'new').length;
@@ -159,7 +160,7 @@ function fileVerdict(run: CampaignRun, ending: Ending, { paint }: Style): string
 }
 
 function runCounts(
-  { campaign: planned, cells, tally }: CampaignRun,
+  { campaign: planned, tests, tally }: CampaignRun,
   ending: Ending,
   paint: Style['paint'],
 ): string {
@@ -175,9 +176,9 @@ function runCounts(
     const probes = paint.red.bold(`✗ ${counted(failedProbes, 'failover probe')} failed`);
     return `${runs}: ${tallies.filter((text) => text !== '').join(', ')}${failedProbes > 0 ? `; ${probes}` : ''}`;
   }
-  const judged = [...cells].map(([id, cell]) => ({
-    bug: cell.resolved.spec.bugs.length > 0,
-    good: asExpected(cell.resolved.spec, tally.cells.get(id)!, planned),
+  const judged = [...tests].map(([id, test]) => ({
+    bug: test.resolved.spec.bugs.length > 0,
+    good: asExpected(test.resolved.spec, tally.tests.get(id)!, planned),
   }));
   const [bugs, correct] = [judged.filter(({ bug }) => bug), judged.filter(({ bug }) => !bug)];
   const countExpected = (tests: typeof judged) => tests.filter((test) => test.good).length;

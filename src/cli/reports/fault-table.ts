@@ -2,12 +2,11 @@ import { grouped } from '../../core/text/counts.ts';
 import { sanitizeName, widthOf, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { hitCounter } from '../../run/perform/fault-hits.ts';
-import { cardNamed } from '../../search/campaign/general/deck.ts';
-import { FAMILIES } from '../../search/campaign/general/families.ts';
+import { ALL_FAULTS, faultNamed } from '../../search/campaign/general/planned-faults.ts';
 import type { Tally } from '../../search/campaign/tally.ts';
 
 /** The names of the faults, the most dangerous first. */
-const FAULTS = [...new Set(FAMILIES.flatMap(({ faults = [] }) => faults))];
+const FAULTS = [...new Set(ALL_FAULTS.flatMap(({ hits = [] }) => hits))];
 
 /** The column of a table: two lines of heading, and a line for each role. */
 type Column = readonly string[];
@@ -18,24 +17,22 @@ type Column = readonly string[];
  */
 export function faultTable({ coverage, plan }: Tally, { paint, width }: Style): string {
   const [struck = {}] = coverage.struck.values();
-  const cards = plan?.cards.map(cardNamed) ?? [];
-  const declared = [...new Set(cards.flatMap(({ role }) => role ?? []))];
+  const planned = plan?.faults.map(faultNamed) ?? [];
+  const declared = [...new Set(planned.flatMap(({ role }) => role ?? []))];
   const roles = declared.length > 0 ? declared : [undefined];
-  const cellOf = (fault: string, role: string | undefined): string => {
+  const countOf = (fault: string, role: string | undefined): string => {
     const count = struck[hitCounter(fault, role)];
-    const isPlanned = cards.some(
-      (card) => card.family.faults?.includes(fault) && (card.role ?? role) === role,
-    );
+    const isPlanned = planned.some((one) => one.type.hits?.includes(fault) && (one.role ?? role) === role);
     return count !== undefined ? grouped(count) : isPlanned ? paint.yellow('0') : '-';
   };
   const columns: Column[] = [['', 'faults', ...roles.map((role) => sanitizeName(role ?? 'all nodes'))]];
   const totals: string[] = [];
   for (const fault of FAULTS) {
-    const cells = roles.map((role) => cellOf(fault, role));
+    const counts = roles.map((role) => countOf(fault, role));
     const total = struck[hitCounter(fault)];
-    const column = [...['', ...fault.split(' ')].slice(-2), ...cells];
+    const column = [...['', ...fault.split(' ')].slice(-2), ...counts];
     const fits = [...columns, column].reduce((sum, one) => sum + 2 + widthOfColumn(one), -2) <= width;
-    if (fits && cells.some((cell) => cell !== '-')) columns.push(column);
+    if (fits && counts.some((count) => count !== '-')) columns.push(column);
     else if (total !== undefined) totals.push(`${fault} ${grouped(total)}`);
   }
   const lines = columns[0]!.map((_, row) =>

@@ -1,8 +1,8 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunSummary } from '../../search/campaign/chunk.ts';
+import { readResults, readRun } from '../../search/campaign/stored-names.ts';
 import { Tally } from '../../search/campaign/tally.ts';
-import type { Reduction } from '../../search/findings/finding.ts';
 import type { KnownFinding } from '../../search/findings/known-findings.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 
@@ -10,7 +10,7 @@ import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder
 export interface CampaignState {
   /** The contents of `campaign.json`. */
   readonly record: CampaignRecord;
-  /** The settings of each test, keyed by the ID of its cell (its entry in the campaign's test matrix). */
+  /** The settings of each test, by ID. */
   readonly specs: ReadonlyMap<string, TestSpec>;
   /** The aggregated results of the runs so far. */
   readonly tally: Tally;
@@ -45,23 +45,20 @@ export class WatchedCampaign {
       this.recordWrittenAt = recordWrittenAt;
       this.readOffset = 0;
       this.elapsedMs = 0;
-      this.specs = new Map(Object.entries(record.cells as Readonly<Record<string, TestSpec>>));
+      const { tests, plan, reductions, failedTrials } = readResults(record);
+      this.specs = new Map(Object.entries(tests as Readonly<Record<string, TestSpec>>));
       // `isGeneral` marks a server's general campaign, which counts each kind of anomaly as a separate failure.
       this.tally = new Tally(
         this.specs,
         record.isGeneral === true,
         record.known as KnownFinding[] | undefined,
-        record.plan,
+        plan,
       );
       // A reduction is the result of shrinking a failing run.
-      for (const [id, reduction] of Object.entries(record.reductions ?? {}))
-        this.tally.findings.addReduction(id, reduction as Reduction);
-      for (const line of (record.failedTrials ?? []) as readonly RunSummary[])
-        this.tally.addFailedTrial(line);
+      for (const [id, reduction] of reductions) this.tally.findings.addReduction(id, reduction);
+      for (const line of failedTrials) this.tally.addFailedTrial(line);
     }
-    this.readOffset = this.folder.follow(this.readOffset, (line) =>
-      this.addRun(line as RunSummary & { readonly at: number }),
-    );
+    this.readOffset = this.folder.follow(this.readOffset, (line) => this.addRun(readRun(line)));
     const { specs, tally, elapsedMs } = this;
     return {
       record,
@@ -78,7 +75,7 @@ export class WatchedCampaign {
     seen: _coverage,
     ...summary
   }: RunSummary & { readonly at: number }): void {
-    if (!this.specs.has(summary.cell)) return;
+    if (!this.specs.has(summary.testId)) return;
     this.tally.add(summary);
     this.elapsedMs = Math.max(this.elapsedMs, finishedAtMs);
   }

@@ -168,7 +168,7 @@ export function choicesOf(given: { readonly [Name in ChoiceName]?: unknown }): C
   );
 }
 
-/** Sorts a spec's settings into declaration order, since cell IDs are hashes of the spec's text. */
+/** Sorts a spec's settings into declaration order, since test IDs are hashes of the spec's text. */
 export function inStoredOrder(spec: TestSpec): TestSpec {
   const names = new Set(ALL_SETTINGS.map(([path]) => path.split('.')[0]!));
   return Object.fromEntries(

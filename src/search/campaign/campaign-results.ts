@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
-import type { Campaign, Cell, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
-import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
+import type { Campaign, CampaignTest, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
+import { plainTest, testIdOf } from '../../core/spec/campaign/test-id.ts';
 import { supplySecrets } from '../../core/spec/secret-parameters.ts';
 import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
@@ -19,11 +19,12 @@ import { serverVersionOf } from '../findings/upstream.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { buildIdWith } from './build.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from './chunk.ts';
-import { UPGRADES } from './general/families.ts';
 import { planOf } from './general/gaps.ts';
+import { UPGRADES } from './general/scenarios.ts';
 import { withUpgradeAdvice } from './general/upgrade-advice.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
+import { readResults, readRun, storedResults, storedRun } from './stored-names.ts';
 import { Tally } from './tally.ts';
 
 /** A line of the campaign's index. `at` is when the run ended, in ms since the campaign began. */
@@ -36,8 +37,8 @@ type IndexLine = RunSummary & { readonly at: number };
 export class CampaignResults {
   readonly campaign: Campaign;
   readonly tally: Tally;
-  /** By cell id. */
-  readonly cells: ReadonlyMap<string, Cell>;
+  /** By test id. */
+  readonly tests: ReadonlyMap<string, CampaignTest>;
   /** The number of runs taken over from an interrupted process. */
   readonly resumed: number;
   /** The build ID of the interrupted process, if it differs from this build. Its runs were then discarded. */
@@ -72,16 +73,16 @@ export class CampaignResults {
     this.knownFile = knownFile;
     this.campaign = campaign;
     this.store = store;
-    this.cells = new Map(campaign.cells.map((cell) => [cellId(cell), cell]));
+    this.tests = new Map(campaign.tests.map((test) => [testIdOf(test), test]));
     this.tally = new Tally(
-      new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])),
+      new Map([...this.tests].map(([id, test]) => [id, test.resolved.spec])),
       this.isGeneral,
       known,
-      this.isGeneral ? planOf(campaign.cells) : undefined,
+      this.isGeneral ? planOf(campaign.tests) : undefined,
     );
     // Only the runs that begin in the previous release have this counter.
-    for (const { focuses, resolved } of campaign.cells)
-      if (focuses?.has(UPGRADES)) this.tally.coverage.add(resolved.spec, { struck: { versionChanges: 0 } });
+    for (const { scenarios, resolved } of campaign.tests)
+      if (scenarios?.has(UPGRADES)) this.tally.coverage.add(resolved.spec, { struck: { versionChanges: 0 } });
     this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
     this.reductions = new ReductionQueue(this.tally.findings, {
       limit: this.limit,
@@ -90,9 +91,9 @@ export class CampaignResults {
     });
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
-    this.scheduler = new Scheduler(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
-    supplySecrets(campaign.cells.map(({ resolved }) => resolved.spec));
-    this.build = buildIdWith(campaign.cells.map(({ resolved }) => resolved));
+    this.scheduler = new Scheduler(this.tests, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
+    supplySecrets(campaign.tests.map(({ resolved }) => resolved.spec));
+    this.build = buildIdWith(campaign.tests.map(({ resolved }) => resolved));
     this.folder = new CampaignFolder(store.folder, campaign.name);
     this.folder.open();
     try {
@@ -110,13 +111,13 @@ export class CampaignResults {
     const last = this.folder.record();
     const interrupted = last !== undefined && !last.ended && !fresh;
     if (interrupted && last.build === this.build) {
-      for (const [key, reduction] of Object.entries(last.reductions ?? {}) as [string, Reduction][]) {
+      const { reductions, failedTrials } = readResults(last);
+      for (const [key, reduction] of reductions) {
         this.tally.findings.addReduction(key, reduction);
         this.reductions.spent += reduction.took ?? 0;
       }
-      this.folder.read((line) => this.restoreLine(line as IndexLine));
-      for (const line of (last.failedTrials ?? []) as readonly RunSummary[])
-        if (this.cells.has(line.cell)) this.addFailedTrial(line);
+      this.folder.read((line) => this.restoreLine(readRun<IndexLine>(line)));
+      for (const line of failedTrials) if (this.tests.has(line.testId)) this.addFailedTrial(line);
     } else this.folder.startOver((line) => (line as IndexLine).valid !== true);
     return interrupted && last.build !== this.build ? last.build : undefined;
   }
@@ -129,22 +130,22 @@ export class CampaignResults {
   }
 
   get isGeneral(): boolean {
-    return this.campaign.cells.some(({ draw }) => draw !== undefined);
+    return this.campaign.tests.some(({ draw }) => draw !== undefined);
   }
 
   /** The systems with their parameters, as findings name them. */
   get subjects(): string[] {
     return [
       ...new Set(
-        this.campaign.cells.flatMap(({ resolved }) => [subjectOf(resolved), systemOf(resolved.spec)]),
+        this.campaign.tests.flatMap(({ resolved }) => [subjectOf(resolved), systemOf(resolved.spec)]),
       ),
     ];
   }
 
   /** The servers that have findings, with their versions. */
   get versions(): string[] {
-    const cells = this.tally.findings.all.map(({ fastest }) => this.cells.get(fastest.cell)!.resolved);
-    const named = [...new Set(cells)].flatMap((test) => {
+    const tests = this.tally.findings.all.map(({ fastest }) => this.tests.get(fastest.testId)!.resolved);
+    const named = [...new Set(tests)].flatMap((test) => {
       const version = serverVersionOf(test);
       return version === undefined ? [] : `${basename(test.spec.system)} ${version}`;
     });
@@ -152,7 +153,7 @@ export class CampaignResults {
   }
 
   get isEndless(): boolean {
-    return this.campaign.cells.some(({ seeds }) => !Number.isFinite(seedCount(seeds)));
+    return this.campaign.tests.some(({ seeds }) => !Number.isFinite(seedCount(seeds)));
   }
 
   get isOpenEnded(): boolean {
@@ -161,7 +162,7 @@ export class CampaignResults {
 
   /** An estimate of the runs that the survey still needs. */
   get runsLeftInSurvey(): number {
-    return this.scheduler.runsLeftInSurvey(this.tally.draws.undealtIn(this.campaign.cells));
+    return this.scheduler.runsLeftInSurvey(this.tally.draws.pendingIn(this.campaign.tests));
   }
 
   /** The coverage of sites, by system. */
@@ -192,11 +193,13 @@ export class CampaignResults {
   protected guidanceBeside(active: readonly RunParts[], avoided?: Guidance['avoided']): Guidance | undefined {
     if (!this.isGeneral || !this.isOpenEnded) return undefined;
     const { draws, avoidance } = this.tally;
-    const focused = new Map(draws.focused);
-    for (const { focus } of active) focused.set(focus, (focused.get(focus) ?? 0) + 1);
-    const held = active.flatMap(({ cards = [] }) => cards);
-    const undealt = new Set(draws.undealtIn(this.campaign.cells).filter((card) => !held.includes(card)));
-    return { focused, undealt, avoided: avoided ?? avoidance.draw() };
+    const scenarioRuns = new Map(draws.scenarioRuns);
+    for (const { scenario } of active) scenarioRuns.set(scenario, (scenarioRuns.get(scenario) ?? 0) + 1);
+    const held = active.flatMap(({ faults = [] }) => faults);
+    const pendingFaults = new Set(
+      draws.pendingIn(this.campaign.tests).filter((fault) => !held.includes(fault)),
+    );
+    return { scenarioRuns, pendingFaults, avoided: avoided ?? avoidance.draw() };
   }
 
   /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
@@ -265,7 +268,7 @@ export class CampaignResults {
       this.offer(lines.at(-1)!, report.whole);
       findings.push(...this.storeExtraFailures(report.further ?? [], chunk));
     }
-    if (lines.length > 0) this.persist(() => this.folder.append(lines));
+    if (lines.length > 0) this.persist(() => this.folder.append(lines.map(storedRun)));
     return findings;
   }
 
@@ -290,9 +293,9 @@ export class CampaignResults {
   private withCauses(report: RunReport): RunSummary {
     const { whole } = report;
     const line = this.isGeneral ? withAllKinds(report) : report.line;
-    const cell = this.cells.get(line.cell);
-    if (line.valid !== false || whole === undefined || cell === undefined) return line;
-    const causes = causesOf(cell.resolved, whole.outcome, historyOf(whole));
+    const test = this.tests.get(line.testId);
+    if (line.valid !== false || whole === undefined || test === undefined) return line;
+    const causes = causesOf(test.resolved, whole.outcome, historyOf(whole));
     return causes.length === 0 ? line : { ...line, causes };
   }
 
@@ -304,7 +307,7 @@ export class CampaignResults {
     return {
       ...line,
       parts: isNative
-        ? { ...drawn, families: [], cards: [], ingredients: [], avoided: undefined }
+        ? { ...drawn, faults: [], ingredients: [], avoided: undefined }
         : { ...drawn, ...(line.native && { group: 'other' }) },
       took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
       ...(!isNative && this.tally.novelty.newIn(report)),
@@ -314,7 +317,7 @@ export class CampaignResults {
 
   /** Queues a run for reduction, unless the campaign expects failures (seeded bugs). */
   private offer(line: RunSummary, whole?: WholeRun): void {
-    if (this.campaign.expect === 'valid') this.reductions.offer(line, this.cells.get(line.cell)!, whole);
+    if (this.campaign.expect === 'valid') this.reductions.offer(line, this.tests.get(line.testId)!, whole);
   }
 
   private note(line: RunSummary, took?: number): RunSummary | undefined {
@@ -350,7 +353,7 @@ export class CampaignResults {
   }
 
   protected writeRecord(ended: boolean): void {
-    const cells = [...this.cells].map(([id, cell]) => [id, plainCell(cell)] as const);
+    const tests = [...this.tests].map(([id, test]) => [id, plainTest(test)] as const);
     const sites = this.siteCoverage;
     const versions = ended ? this.versions : [];
     this.folder.write({
@@ -358,7 +361,7 @@ export class CampaignResults {
       build: this.build,
       ended,
       expect: this.campaign.expect,
-      ...(this.isGeneral && { isGeneral: true, plan: this.tally.plan }),
+      ...(this.isGeneral && { isGeneral: true }),
       ...(Object.keys(sites).length > 0 && { sites }),
       ...(Number.isFinite(this.total) ? { runs: this.total } : {}),
       ...(this.known !== undefined && {
@@ -367,12 +370,12 @@ export class CampaignResults {
         subjects: this.subjects,
       }),
       ...(versions.length > 0 && { versions }),
-      reductions:
-        this.tally.findings.reductions.size > 0
-          ? Object.fromEntries(this.tally.findings.reductions)
-          : undefined,
-      ...(this.failedTrials.length > 0 && { failedTrials: this.failedTrials }),
-      cells: Object.fromEntries(cells),
+      ...storedResults({
+        tests: Object.fromEntries(tests),
+        plan: this.tally.plan,
+        reductions: [...this.tally.findings.reductions],
+        failedTrials: this.failedTrials,
+      }),
     });
   }
 }

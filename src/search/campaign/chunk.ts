@@ -16,12 +16,11 @@ import type { Cause } from '../findings/causes.ts';
 import type { NativeOptions, NativeSummary } from './native/protocol.ts';
 
 /**
- * A batch of runs that one thread performs in sequence, locally or on another machine. All belong to one cell, which is a
- * test of the campaign without its seed. Plain JSON data.
+ * A batch of runs that one thread performs in sequence, locally or on another machine. All belong to one test. Plain JSON data.
  */
 export interface Chunk {
-  /** The cell's id. */
-  readonly cell: string;
+  /** The test's id. */
+  readonly testId: string;
   /** The test. Its own seed is ignored. */
   readonly spec: TestSpec;
   readonly seeds: readonly Seed[];
@@ -38,14 +37,14 @@ export interface Chunk {
   /** See `SeedRuns`. The workers of a queue have their own clocks, and ignore `deadline`. */
   readonly maxTime?: number | undefined;
   readonly deadline?: number | undefined;
-  /** The trial number, counting from 1, if the cell is explored. */
+  /** The trial number, counting from 1, if the test is explored. */
   readonly trial?: number | undefined;
 }
 
 /** A run as a line of the campaign's index. */
 export interface RunSummary extends Evidence {
-  /** The cell's ID. Together with the trial number (or else the seed), it identifies the run. */
-  readonly cell: string;
+  /** The test's ID. Together with the trial number (or else the seed), it identifies the run. */
+  readonly testId: string;
   readonly seed: Seed;
   readonly trial?: number | undefined;
   readonly valid: Validity | 'crashed';
@@ -101,7 +100,7 @@ export interface RunSummary extends Evidence {
 export function isSmaller(a: RunSummary, b: RunSummary): boolean {
   if (a.isUnconfirmed !== b.isUnconfirmed) return !a.isUnconfirmed;
   if (a.events !== b.events) return a.events < b.events;
-  return `${a.cell} ${a.seed} ${a.trial}` < `${b.cell} ${b.seed} ${b.trial}`;
+  return `${a.testId} ${a.seed} ${a.trial}` < `${b.testId} ${b.seed} ${b.trial}`;
 }
 
 /** A run's result, as an executor returns it to the campaign. Plain JSON data. */

@@ -23,8 +23,8 @@ const GRACE = { share: 0.1, least: 30_000 };
 /** The real time for one run of a general campaign: a share of the campaign's time limit, within a range of ms. */
 const RUN_TIME = { share: 0.1, least: 10_000, most: 60_000 };
 
-/** The share of the time limit within which a survey should give every cell a run. */
-const CELLS_SHARE = 0.4;
+/** The share of the time limit within which a survey should give every test a run. */
+const TESTS_SHARE = 0.4;
 
 /** Reductions wait for the end of the survey, but not for longer than this share of the time limit. */
 const SURVEY_SHARE = 0.75;
@@ -189,14 +189,14 @@ export class CampaignRun extends CampaignResults {
       return executor.driver?.finishEarly() ?? executor.stop();
     }
     const guidance = this.guidance();
-    const isSurveying = guidance !== undefined && this.scheduler.isSurveying(guidance.undealt);
+    const isSurveying = guidance !== undefined && this.scheduler.isSurveying(guidance.pendingFaults);
     const waitsForSurvey = isSurveying && this.elapsed < SURVEY_SHARE * this.limit;
     // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
     const early = this.isOpenEnded && !waitsForSurvey && this.nextReduction(executor, this.isOverdue);
     if (early) return this.reduce(early, executor, listener, this.isOverdue);
     const chunk = this.nextChunk(executor, guidance, isSurveying);
     if (chunk !== undefined) return this.performChunk(chunk, guidance?.avoided, executor, listener);
-    const isLast = this.activeChunks.size === 0 && (this.isOverdue || this.slotsFor(executor) > 0);
+    const isLast = this.activeChunks.size === 0 && (this.isOverdue || this.maxChunksFor(executor) > 0);
     const late = isLast ? this.nextReduction(executor, true) : undefined;
     return late && this.reduce(late, executor, listener, true);
   }
@@ -210,7 +210,7 @@ export class CampaignRun extends CampaignResults {
   }
 
   /** How many chunks of ordinary runs may be active. None waits for a thread during a reduction, because trials would wait behind it. */
-  private slotsFor(executor: Executor): number {
+  private maxChunksFor(executor: Executor): number {
     const reserved = this.reductions.activeCount * widthOf(executor);
     // A run that waited for a local thread would be drawn without the latest results.
     const isTight = reserved > 0 || (this.isGeneral && executor.driver !== undefined);
@@ -259,7 +259,7 @@ export class CampaignRun extends CampaignResults {
     isSurveying: boolean,
   ): Chunk | undefined {
     const capacity = executor.capacity();
-    if (this.ending !== undefined || this.activeChunks.size >= this.slotsFor(executor)) return undefined;
+    if (this.ending !== undefined || this.activeChunks.size >= this.maxChunksFor(executor)) return undefined;
     let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
     maxRuns -= this.tally.total.runs;
     for (const { seeds } of this.activeChunks.keys()) maxRuns -= seeds.length;
@@ -279,13 +279,13 @@ export class CampaignRun extends CampaignResults {
   private timeLimits(isSurveying: boolean): Pick<Chunk, 'maxTime' | 'deadline'> {
     if (!this.isGeneral || this.campaign.stop.time === undefined) return {};
     const { limit } = this;
-    const share = Math.min(RUN_TIME.share, isSurveying ? CELLS_SHARE / this.cells.size : 1);
+    const share = Math.min(RUN_TIME.share, isSurveying ? TESTS_SHARE / this.tests.size : 1);
     const maxTime = Math.min(RUN_TIME.most, Math.max(RUN_TIME.least, share * limit));
     // The first run may exceed the campaign's limit.
     return { maxTime, ...(this.tally.total.runs > 0 && { deadline: Date.now() + limit - this.elapsed }) };
   }
 
-  /** Extends the time of an upgrade. A slow run uses up the share of its focus, so a short campaign may get no second attempt. */
+  /** Extends the time of an upgrade. A slow run uses up the share of its scenario, so a short campaign may get no second attempt. */
   private upgradeTimeFor(test: DrawnTest, { maxTime }: Chunk): Pick<Chunk, 'maxTime'> {
     if (maxTime === undefined || test.spec.upgradeFrom === undefined || this.tally.hasCompleteUpgrade)
       return {};
@@ -302,7 +302,7 @@ export class CampaignRun extends CampaignResults {
     listener: CampaignListener,
   ) {
     try {
-      const draw = () => this.cells.get(planned.cell)!.draw?.(planned.seeds[0]!, this.guidance(avoided));
+      const draw = () => this.tests.get(planned.testId)!.draw?.(planned.seeds[0]!, this.guidance(avoided));
       if (draw()?.spec.failover !== undefined && planned.native === undefined) {
         this.measuring++;
         await this.measureFailover(planned, executor, listener).finally(() => this.measuring--);
@@ -335,15 +335,15 @@ export class CampaignRun extends CampaignResults {
   }
 
   /** A stopped search counts if it has a finding, or is all that its test gets. After an interruption, a resumed campaign can finish it. */
-  private counts({ cell, trials, valid, isUnconfirmed }: RunSummary): boolean {
+  private counts({ testId, trials, valid, isUnconfirmed }: RunSummary): boolean {
     if (!this.isStopped || trials === undefined) return true;
     if (this.ending === 'interrupted') return valid === false && !isUnconfirmed;
-    return valid === false || this.tally.cells.get(cell)!.runs === 0;
+    return valid === false || this.tally.tests.get(testId)!.runs === 0;
   }
 
   /** The runs of the measurement are checked too, but `unknown` is no finding: they have too few operations to decide every check. */
-  private async measureFailover({ cell, maxTime }: Chunk, executor: Executor, listener: CampaignListener) {
-    const { failover, resolved } = this.cells.get(cell)!;
+  private async measureFailover({ testId, maxTime }: Chunk, executor: Executor, listener: CampaignListener) {
+    const { failover, resolved } = this.tests.get(testId)!;
     await failover?.measure(async (spec) => {
       // With a fixed set of runs, the results must not depend on earlier campaigns.
       const file = this.isOpenEnded
@@ -351,7 +351,7 @@ export class CampaignRun extends CampaignResults {
         : undefined;
       const known = file?.read();
       if (known !== undefined) return known;
-      const chunk = { cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
+      const chunk = { testId, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
       const [report] = this.isStopped ? [] : await executor.perform(chunk);
       if (report?.line.valid === false || report?.line.valid === 'crashed')
         this.announce(
@@ -366,8 +366,8 @@ export class CampaignRun extends CampaignResults {
 
   /** Whether the servers have failed to start in every run, under every workload and variant. */
   private get neverStarts(): boolean {
-    const { total, cells } = this.tally;
-    const hasTriedAll = total.runs >= MAX_FAILED_STARTS && [...cells.values()].every(({ runs }) => runs > 0);
+    const { total, tests } = this.tally;
+    const hasTriedAll = total.runs >= MAX_FAILED_STARTS && [...tests.values()].every(({ runs }) => runs > 0);
     return hasTriedAll && total.operations + total.valid + total.unknown === 0;
   }
 

@@ -11,8 +11,8 @@ import { violationsOf } from '../findings/symptoms.ts';
 import type { SearchResult } from '../search.ts';
 import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 
-/** Identifies the cell and trial that a run belongs to. */
-type Origin = Pick<Chunk, 'cell' | 'trial'>;
+/** Identifies the test and trial that a run belongs to. */
+type Origin = Pick<Chunk, 'testId' | 'trial'>;
 
 /**
  * Converts run results to reports, skipping stopped runs. Throws a `StoreError` if a run crashed on a disk error, which says
@@ -40,13 +40,13 @@ export function diskFailure(error: string): StoreError {
 }
 
 /** Builds the index line of a run that crashed without a verdict. */
-export function crashLine({ cell, trial }: Origin, seed: RunSummary['seed'], error: string): RunSummary {
+export function crashLine({ testId, trial }: Origin, seed: RunSummary['seed'], error: string): RunSummary {
   const kinds = [error.split('\n')[0]!];
-  return { cell, seed, trial, valid: 'crashed', operations: 0, faults: 0, events: 0, nanos: 0, kinds };
+  return { testId, seed, trial, valid: 'crashed', operations: 0, faults: 0, events: 0, nanos: 0, kinds };
 }
 
 function judgedReport(
-  { cell, trial }: Origin,
+  { testId, trial }: Origin,
   {
     seed,
     outcome: alone,
@@ -68,7 +68,7 @@ function judgedReport(
   const commands = commandUseIn(outcome.verdicts);
   const struck = faultCountsIn(counts);
   const line: RunSummary = {
-    cell,
+    testId,
     seed,
     trial,
     valid,
@@ -94,7 +94,7 @@ function judgedReport(
     took,
     ...(sites && { sites }),
     ...(behaviours && { behaviours }),
-    ...(further && { further: reportsOf({ cell, trial }, further) }),
+    ...(further && { further: reportsOf({ testId, trial }, further) }),
     ...(history === undefined || outcome !== alone ? {} : { whole: { outcome, history, logs } }),
   };
 }

@@ -1,35 +1,35 @@
-import type { Cell, Group, Guidance } from '../../core/spec/campaign/campaign.ts';
+import type { CampaignTest, Group, Guidance } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
-import { nextInSurvey, runsLeftInSurvey, type Slot } from './general/survey.ts';
+import { nextInSurvey, runsLeftInSurvey, type ScenarioRuns } from './general/survey.ts';
+import { TestRuns } from './test-runs.ts';
 
 /** A run of a campaign file that only repeats findings costs this many runs. Its test continues, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
-/** The share of a cluster's runs, by time, that focus on its replication protocol. */
+/** The share of a cluster's runs, by time, that test its replication protocol. */
 const REPLICATION_SHARE = 0.7;
 
 /** The share of the remaining time that goes to native runs. */
 const NATIVE_SHARE = 1 / 3;
 
-/** The work of one focus in one cell. A cell of a campaign file has a single account. */
-interface Account extends Slot {
-  readonly cell: CellRuns;
+/** The work of one scenario in one test. A test of a campaign file has a single account. */
+interface Account extends ScenarioRuns {
+  readonly test: TestRuns;
   runs: number;
   group: Group;
   /** In ms for a general campaign, and in runs for a campaign file. */
   cost: number;
-  /** The part of `cost` that the survey has used. Its mixed runs have the faults of every group, so the groups' shares ignore it. */
+  /** The part of `cost` that the survey has used. Its swarms have the faults of every group, so the groups' shares ignore it. */
   surveyCost: number;
   /** The runs that are in progress or have no known time. Each counts as an average run. */
   estimated: number;
 }
 
-/** Chooses the next run of a campaign. After the survey, that is the group, then the focus, and then the cell that is furthest behind its share. */
+/** Chooses the next run of a campaign. After the survey, that is the group, then the scenario, and then the test that is furthest behind its share. */
 export class Scheduler {
-  /** By cell ID. */
-  private readonly cells = new Map<string, CellRuns>();
+  /** By test ID. */
+  private readonly tests = new Map<string, TestRuns>();
   private readonly accounts: Account[] = [];
   private readonly shares: Readonly<Record<Group, number>>;
   /** The time that all recorded runs took on their threads, in ms. */
@@ -37,14 +37,14 @@ export class Scheduler {
   private readonly timed = { runs: 0, took: 0 };
 
   /** `withTriedSites` adds the trials of earlier runs at sites to the spec of a chunk. */
-  constructor(cells: ReadonlyMap<string, Cell>, withTriedSites = (spec: TestSpec) => spec) {
-    for (const [id, declared] of cells) {
-      const cell = new CellRuns(id, declared, withTriedSites);
-      this.cells.set(id, cell);
-      for (const [focus, { group, weight }] of cell.focuses)
+  constructor(tests: ReadonlyMap<string, CampaignTest>, withTriedSites = (spec: TestSpec) => spec) {
+    for (const [id, declared] of tests) {
+      const test = new TestRuns(id, declared, withTriedSites);
+      this.tests.set(id, test);
+      for (const [scenario, { group, weight }] of test.scenarios)
         this.accounts.push({
-          cell,
-          focus,
+          test,
+          scenario,
           group,
           weight: weight * (declared.weight ?? 1),
           runs: 0,
@@ -53,39 +53,41 @@ export class Scheduler {
           estimated: 0,
         });
     }
-    this.shares = groupShares([...cells.values()]);
+    this.shares = groupShares([...tests.values()]);
   }
 
   /** Returns a chunk of at most `maxRuns` seeds, or undefined if no run can begin now. In a general campaign, a chunk is a single run. */
   next(maxRuns: number, threads: number, guidance?: Guidance): Chunk | undefined {
     const ready = this.ready();
-    const inSurvey = guidance && nextInSurvey(ready, guidance.undealt);
+    const inSurvey = guidance && nextInSurvey(ready, guidance.pendingFaults);
     if (inSurvey) for (const account of this.accounts) account.surveyCost = account.cost;
     const best =
-      inSurvey ?? (guidance && ready.find(({ cell, focus }) => cell.suits(focus, guidance))) ?? ready[0];
+      inSurvey ??
+      (guidance && ready.find(({ test, scenario }) => test.suits(scenario, guidance))) ??
+      ready[0];
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
-    const chunk = best.cell.take(best.focus, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
+    const chunk = best.test.take(best.scenario, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
     best.estimated += chunk.seeds.length;
     best.runs += chunk.seeds.length;
     return chunk;
   }
 
   /** Whether a run of the survey has yet to begin. */
-  isSurveying(undealt: ReadonlySet<string>): boolean {
-    return nextInSurvey(this.ready(), undealt) !== undefined;
+  isSurveying(pendingFaults: ReadonlySet<string>): boolean {
+    return nextInSurvey(this.ready(), pendingFaults) !== undefined;
   }
 
   /** Estimates the runs that the survey has yet to begin. */
-  runsLeftInSurvey(undealt: readonly string[]): number {
-    return runsLeftInSurvey(this.accounts, undealt);
+  runsLeftInSurvey(pendingFaults: readonly string[]): number {
+    return runsLeftInSurvey(this.accounts, pendingFaults);
   }
 
   /** Removes the provisional charge of a chunk that has finished or failed. Any of its runs that was not recorded is handed out again. */
   release(chunk: Chunk): void {
-    const cell = this.cells.get(chunk.cell)!;
-    cell.release(chunk);
-    const account = this.accountOf(cell, chunk.seeds[0]!);
+    const test = this.tests.get(chunk.testId)!;
+    test.release(chunk);
+    const account = this.accountOf(test, chunk.seeds[0]!);
     account.estimated -= chunk.seeds.length;
     account.runs -= chunk.seeds.length;
   }
@@ -95,14 +97,14 @@ export class Scheduler {
    * recorded. `took` is in ms. `isRepeat` means that the run has failed, but has shown nothing new.
    */
   record(summary: RunSummary, took?: number, isRepeat = false): RunSummary | undefined {
-    const cell = this.cells.get(summary.cell);
-    const stored = cell?.record(summary, took);
-    if (cell === undefined || stored === undefined) return undefined;
-    const account = this.accountOf(cell, summary.seed);
+    const test = this.tests.get(summary.testId);
+    const stored = test?.record(summary, took);
+    if (test === undefined || stored === undefined) return undefined;
+    const account = this.accountOf(test, summary.seed);
     account.runs++;
     this.runTime += took ?? 0;
     if (summary.native?.unavailable !== undefined) account.group = 'other';
-    if (!cell.isGeneral) account.cost += (summary.trials ?? 1) * (isRepeat ? REPEAT_COST : 1);
+    if (!test.isGeneral) account.cost += (summary.trials ?? 1) * (isRepeat ? REPEAT_COST : 1);
     else if (!took) account.estimated++;
     else {
       account.cost += took;
@@ -114,17 +116,17 @@ export class Scheduler {
 
   /** An upper bound of the runs that are left; infinite if the seeds have no end. */
   get left(): number {
-    return [...this.cells.values()].reduce((sum, { left }) => sum + left, 0);
+    return [...this.tests.values()].reduce((sum, { left }) => sum + left, 0);
   }
 
-  /** The number of cells that have made all their runs, or have found their failures. */
+  /** The number of tests that have made all their runs, or have found their failures. */
   get testsDone(): number {
-    return [...this.cells.values()].filter(({ left }) => left === 0).length;
+    return [...this.tests.values()].filter(({ left }) => left === 0).length;
   }
 
-  /** Whether a cell may end before its seeds do, so that the number of runs left is unknown. */
+  /** Whether a test may end before its seeds do, so that the number of runs left is unknown. */
   get mayEndEarly(): boolean {
-    return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
+    return [...this.tests.values()].some(({ mayEndEarly }) => mayEndEarly);
   }
 
   /** The accounts that can begin a run, most deserving first. Ties go to the earlier account. */
@@ -154,27 +156,27 @@ export class Scheduler {
       ({ group }) => shares[group],
       (account) => costOf(account) - account.surveyCost,
     );
-    const focuses = usageBy(({ focus }) => focus);
-    // A short campaign has fewer runs than accounts, so a cell's other runs in the group count too.
-    const cells = usageBy(({ cell, group }) => cell.id + group);
-    const own = accounts.map((account, i) => costOf(account) / account.weight + cells[i]!);
+    const scenarios = usageBy(({ scenario }) => scenario);
+    // A short campaign has fewer runs than accounts, so a test's other runs in the group count too.
+    const tests = usageBy(({ test, group }) => test.id + group);
+    const own = accounts.map((account, i) => costOf(account) / account.weight + tests[i]!);
     return [...accounts.keys()]
-      .sort((a, b) => groups[a]! - groups[b]! || focuses[a]! - focuses[b]! || own[a]! - own[b]!)
+      .sort((a, b) => groups[a]! - groups[b]! || scenarios[a]! - scenarios[b]! || own[a]! - own[b]!)
       .map((i) => accounts[i]!)
-      .filter(({ cell, focus }) => cell.mayBegin(focus));
+      .filter(({ test, scenario }) => test.mayBegin(scenario));
   }
 
-  private accountOf(cell: CellRuns, seed: RunSummary['seed']): Account {
-    const focus = cell.focusOf(seed);
-    return this.accounts.find((account) => account.cell === cell && account.focus === focus)!;
+  private accountOf(test: TestRuns, seed: RunSummary['seed']): Account {
+    const scenario = test.scenarioOf(seed);
+    return this.accounts.find((account) => account.test === test && account.scenario === scenario)!;
   }
 }
 
-function groupShares(cells: readonly Cell[]): Record<Group, number> {
-  const weightOf = (some: readonly Cell[]) => some.reduce((sum, { weight = 1 }) => sum + weight, 0);
-  const cellsWith = (wanted: Group) =>
-    cells.filter(({ focuses }) => [...(focuses?.values() ?? [])].some(({ group }) => group === wanted));
-  const replication = (REPLICATION_SHARE * weightOf(cellsWith('replication'))) / weightOf(cells);
-  const native = cellsWith('native').length > 0 ? NATIVE_SHARE * (1 - replication) : 0;
+function groupShares(tests: readonly CampaignTest[]): Record<Group, number> {
+  const weightOf = (some: readonly CampaignTest[]) => some.reduce((sum, { weight = 1 }) => sum + weight, 0);
+  const testsWith = (wanted: Group) =>
+    tests.filter(({ scenarios }) => [...(scenarios?.values() ?? [])].some(({ group }) => group === wanted));
+  const replication = (REPLICATION_SHARE * weightOf(testsWith('replication'))) / weightOf(tests);
+  const native = testsWith('native').length > 0 ? NATIVE_SHARE * (1 - replication) : 0;
   return { replication, native, other: 1 - replication - native };
 }

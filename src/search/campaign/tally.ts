@@ -28,23 +28,20 @@ export interface Counts {
   failedProbes: number;
 }
 
-/**
- * The counts of one cell, with the number of runs for each kind of failure. A cell is one test in the campaign's matrix, which runs
- * under many seeds.
- */
-export interface CellCounts extends Counts {
+/** The counts of one test, with the number of runs for each kind of failure. */
+export interface TestCounts extends Counts {
   readonly kinds: Map<string, number>;
   readonly blindSpots: BlindSpots<RunSummary>;
 }
 
-/** The results of a campaign so far. Memory grows with the number of cells and failure kinds, but not with the number of runs. */
+/** The results of a campaign so far. Memory grows with the number of tests and failure kinds, but not with the number of runs. */
 export class Tally {
   readonly total = { ...noCounts(), operations: 0, faults: 0, nanos: 0, shortened: 0 };
-  /** By cell id. */
-  readonly cells = new Map<string, CellCounts>();
+  /** By test id. */
+  readonly tests = new Map<string, TestCounts>();
   /**
    * The blind spots of all runs. A blind spot is a warning that a run checked less than it appears to. Goals and gaps
-   * apply to one test and are therefore kept in `CellCounts`.
+   * apply to one test and are therefore kept in `TestCounts`.
    */
   readonly blindSpots = new BlindSpots<RunSummary>();
   readonly findings: Findings;
@@ -63,7 +60,7 @@ export class Tally {
   /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
   private readonly isGeneralCampaign: boolean;
 
-  /** `specs` maps each cell ID to its test. */
+  /** `specs` maps each test ID to its test. */
   constructor(
     specs: ReadonlyMap<string, TestSpec>,
     isGeneralCampaign = false,
@@ -76,7 +73,7 @@ export class Tally {
     this.findings = new Findings(known);
     this.avoidance = new Avoidance(this.findings);
     for (const id of specs.keys())
-      this.cells.set(id, { ...noCounts(), kinds: new Map(), blindSpots: new BlindSpots() });
+      this.tests.set(id, { ...noCounts(), kinds: new Map(), blindSpots: new BlindSpots() });
   }
 
   /** Violations and crashes. */
@@ -88,9 +85,9 @@ export class Tally {
   add(line: RunSummary): Finding[] {
     const { total } = this;
     count(total, line);
-    const cell = this.cells.get(line.cell)!;
-    count(cell, line);
-    countKinds(cell, line);
+    const test = this.tests.get(line.testId)!;
+    count(test, line);
+    countKinds(test, line);
     this.native.add(line);
     this.draws.add(line);
     this.novelty.add(line);
@@ -99,13 +96,13 @@ export class Tally {
     total.faults += line.faults;
     total.nanos += line.nanos;
     if (line.isShortened) total.shortened++;
-    cell.blindSpots.add(line, line);
+    test.blindSpots.add(line, line);
     // All tests of a general campaign draw the same faults for the same system.
     if (this.isGeneralCampaign)
-      for (const { blindSpots } of this.cells.values()) blindSpots.close(closedFaultGaps(line.gaps));
+      for (const { blindSpots } of this.tests.values()) blindSpots.close(closedFaultGaps(line.gaps));
     const doubts = line.doubts?.filter((text) => line.gaps?.[nameIn(line.names, text) ?? ''] !== false);
     this.blindSpots.add({ doubts, names: line.names, limits: line.limits, excused: line.excused }, line);
-    const spec = this.specs.get(line.cell)!;
+    const spec = this.specs.get(line.testId)!;
     this.coverage.add(spec, this.isGeneralCampaign ? line : { guarantees: line.guarantees });
     for (const [name, isUsed] of Object.entries(line.commands ?? {})) {
       const commands = this.commands.get(spec.system) ?? new Map<string, boolean>();
@@ -119,31 +116,31 @@ export class Tally {
   /** Counts a failure outside the campaign's runs. Only a probe can fail although all of those runs pass. Returns the new findings. */
   addFailedTrial(line: RunSummary): Finding[] {
     if (line.isProbe) {
-      const cell = this.cells.get(line.cell)!;
+      const test = this.tests.get(line.testId)!;
       this.total.failedProbes++;
-      cell.failedProbes++;
-      countKinds(cell, line);
+      test.failedProbes++;
+      countKinds(test, line);
     }
-    const spec = this.specs.get(line.cell)!;
+    const spec = this.specs.get(line.testId)!;
     return this.findings.add(line, spec, line.causes!, isReplayable(spec, line));
   }
 
   /** Whether the store should keep a failing run that is about to be added. See `Findings.needsRun`. */
   needsRun(line: RunSummary, keepsSmallest: boolean): boolean {
-    const spec = this.specs.get(line.cell)!;
+    const spec = this.specs.get(line.testId)!;
     return this.findings.needsRun(line, spec, this.causesOf(line), isReplayable(spec, line), keepsSmallest);
   }
 
   causesOf(line: RunSummary): readonly Cause[] {
     if (line.valid === true) return [];
-    return line.causes ?? causesFromSummary(line, this.specs.get(line.cell)!, this.isGeneralCampaign);
+    return line.causes ?? causesFromSummary(line, this.specs.get(line.testId)!, this.isGeneralCampaign);
   }
 
   private gaps(): Gap[] {
     if (this.plan === undefined) return [];
     const [struck] = this.coverage.struck.values();
     const specsWith = (hasRun: boolean) =>
-      [...this.specs].filter(([id]) => this.cells.get(id)!.runs > 0 === hasRun).map(([, spec]) => spec);
+      [...this.specs].filter(([id]) => this.tests.get(id)!.runs > 0 === hasRun).map(([, spec]) => spec);
     return [
       ...faultGaps(this.draws.untestedIn(this.plan, struck), this.plan),
       ...workloadGaps(specsWith(false), specsWith(true)),
@@ -151,7 +148,7 @@ export class Tally {
   }
 }
 
-function countKinds({ kinds }: CellCounts, line: RunSummary): void {
+function countKinds({ kinds }: TestCounts, line: RunSummary): void {
   for (const kind of (line.kinds ?? []).map(withoutNumbers)) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
 }
 

@@ -43,7 +43,13 @@ export async function performReduction(
   let took = 0;
   const perform = async (spec: TestSpec | undefined) => {
     if (spec === undefined || isStopped()) return undefined;
-    const chunk = { cell: line.cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
+    const chunk = {
+      testId: line.testId,
+      spec,
+      seeds: [spec.seed],
+      untilInvalid: false,
+      skipsSnapshots: true,
+    };
     const [report] = await executor.perform({ ...chunk, isUrgent: true });
     took += Math.round(report?.took ?? 0);
     queue.spent += Math.round(report?.took ?? 0);

@@ -1,4 +1,4 @@
-import type { Cell } from '../../core/spec/campaign/campaign.ts';
+import type { CampaignTest } from '../../core/spec/campaign/campaign.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -81,7 +81,7 @@ export class ReductionQueue {
     return isQueued && this.findings.reductionsOf(cause).length === 0;
   }
 
-  offer(line: RunSummary, { resolved: test }: Cell, whole?: WholeRun): void {
+  offer(line: RunSummary, { resolved: test }: CampaignTest, whole?: WholeRun): void {
     if (!isReplayable(test.spec, line)) return;
     for (const cause of line.causes ?? []) {
       if (this.needOf(cause) === undefined) continue;

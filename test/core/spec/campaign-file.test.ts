@@ -6,7 +6,7 @@ const read = (text: string) => readCampaign(text, 'c.yaml', toyRegistry);
 
 /** The tests of a campaign, each in a line. */
 function tests(text: string): string[] {
-  return read(text).cells.map(({ resolved: { spec } }) =>
+  return read(text).tests.map(({ resolved: { spec } }) =>
     [spec.workload, spec.bugs, spec.nemeses.map(({ name }) => name).join('+'), spec.model.timing].join(' '),
   );
 }
@@ -32,7 +32,7 @@ models: [{}, { timing: asynchronous }]
 seeds: 1..10`;
   expect(tests(text)).toHaveLength(2 * 3 * 2);
   expect(tests(text)).toContain('whisper  noise+swarm asynchronous');
-  expect(read(text).cells[6]!.resolved.spec.workloadParameters).toEqual({ share: 0.1 });
+  expect(read(text).tests[6]!.resolved.spec.workloadParameters).toEqual({ share: 0.1 });
 });
 
 test('what a matrix leaves out, the system and its bugs decide', () => {
@@ -56,13 +56,13 @@ include:
 exclude:
   - workload: whisper`;
   expect(tests(text)).toEqual(['talk  swarm synchronous', 'talk  noise synchronous']);
-  expect(read(text).cells[1]!.resolved.spec).toMatchObject({ nodes: 7, timeLimit: 3e9 });
+  expect(read(text).tests[1]!.resolved.spec).toMatchObject({ nodes: 7, timeLimit: 3e9 });
 });
 
 test("a system of one's own keeps the name of its file, whatever it calls itself", () => {
   const systems = { ...toyRegistry.systems, './own.ts': toyRegistry.systems.echo! };
-  const { cells } = readCampaign('systems: [./own.ts]\nseeds: 1', 'c.yaml', { ...toyRegistry, systems });
-  expect(cells.map(({ resolved }) => resolved.spec.system)).toEqual(['./own.ts']);
+  const { tests } = readCampaign('systems: [./own.ts]\nseeds: 1', 'c.yaml', { ...toyRegistry, systems });
+  expect(tests.map(({ resolved }) => resolved.spec.system)).toEqual(['./own.ts']);
 });
 
 test('what the model forbids can be excluded', () => {
@@ -72,19 +72,19 @@ test('what the model forbids can be excluded', () => {
 });
 
 test('seeds and stop rules are read in every form', () => {
-  expect(read('systems: [echo]\nseeds: forever').cells[0]!.seeds.ranges).toMatchObject([{ from: 1 }]);
+  expect(read('systems: [echo]\nseeds: forever').tests[0]!.seeds.ranges).toMatchObject([{ from: 1 }]);
   expect(read('systems: [echo]\nseeds: { from: 5, until: 10m }\nstop: { time: 1h }').stop).toEqual({
     time: 600e9,
   });
   expect(read('systems: [echo]\nseeds: 1..9\nstop: first-failure').stop).toMatchObject({ failures: 1 });
-  expect(read('systems: [echo]\nseeds: 1..9\nstop: { cellFailures: 2 }').cells[0]!.cellFailures).toBe(2);
+  expect(read('systems: [echo]\nseeds: 1..9\nstop: { cellFailures: 2 }').tests[0]!.maxFailures).toBe(2);
   expect(read('name: mine\nsystems: [echo]\nseeds: 1').name).toBe('mine');
   expect(read('systems: [echo]\nseeds: 1').name).toBe('c');
 });
 
 test('tests are explored where the file says so, and under the swarm where seeds have no end', () => {
   const text = 'systems: [echo]\nnemeses: [none, swarm]\n';
-  const explored = (more: string) => read(text + more).cells.map((cell) => cell.explored);
+  const explored = (more: string) => read(text + more).tests.map((planned) => planned.explored);
   expect(explored('seeds: 1..9')).toEqual([false, false]);
   expect(explored('seeds: 1..9\nexplore: true')).toEqual([true, true]);
   expect(explored('seeds: forever')).toEqual([false, true]);

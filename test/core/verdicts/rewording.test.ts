@@ -54,7 +54,7 @@ test('it', async ({ always, check, eventually, record }) => {
     systemParameters: {},
   } as TestSpec;
   const outcome = judgeFunctionTest(spec, performed);
-  const [report] = reportsOf({ cell: 'c' }, [{ state: 'judged', seed: 1, outcome } as JudgedRun]);
+  const [report] = reportsOf({ testId: 'c' }, [{ state: 'judged', seed: 1, outcome } as JudgedRun]);
   const causes =
     outcome.valid === false
       ? causesOf({ kind: 'function', spec } as ResolvedSpec, outcome, performed.history)

@@ -142,13 +142,13 @@ test('the restore of a backup that precedes all writes is a blind spot', async (
 test('the general campaign draws exactly what the module permits', async () => {
   const registry = await registryWith({ system: STORE });
   const kindsOf = (variant: string, upgradeFrom?: string): string[] => {
-    const [cell] = generalCampaign(registry, {
+    const [planned] = generalCampaign(registry, {
       system: STORE,
       parameters: { variant },
       upgradeFrom,
       seeds: seedRange(1, 1),
-    }).cells;
-    const nemeses = Array.from({ length: 80 }, (_, seed) => cell!.draw!(seed).spec.nemeses).flat();
+    }).tests;
+    const nemeses = Array.from({ length: 80 }, (_, seed) => planned!.draw!(seed).spec.nemeses).flat();
     const kinds = nemeses.flatMap(({ name, parameters }) =>
       name === 'maintenance' ? String(parameters.kinds) : [],
     );
@@ -164,13 +164,13 @@ test('the general campaign draws exactly what the module permits', async () => {
 });
 
 test('a campaign begins only the procedures that change versions in the previous release', async () => {
-  const [cell] = generalCampaign(await registryWith({ system: STORE }), {
+  const [planned] = generalCampaign(await registryWith({ system: STORE }), {
     system: STORE,
     parameters: { variant: 'versioned' },
     upgradeFrom: '../old',
     seeds: seedRange(1, 1),
-  }).cells;
-  const drawn = Array.from({ length: 80 }, (_, seed) => cell!.draw!(seed).spec).flatMap(
+  }).tests;
+  const drawn = Array.from({ length: 80 }, (_, seed) => planned!.draw!(seed).spec).flatMap(
     ({ nemeses, upgradeFrom }) =>
       nemeses.flatMap(({ parameters: { procedures } }) => (procedures ? `${procedures} ${upgradeFrom}` : [])),
   );

@@ -8,7 +8,7 @@ import { resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts'
 import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { versionsOf, whyUnsupported } from '../../../src/run/worlds/upgrades.ts';
-import { deployed } from '../../../src/search/campaign/general/cluster.ts';
+import { deployed } from '../../../src/search/campaign/general/subject.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { runStore } from './run-store.ts';
 

@@ -111,8 +111,10 @@ test('a regression exchanges nodes only within their group', async () => {
 
 test('the general campaign aims at roles, groups and the links between them', async () => {
   const { system, registry } = await layered();
-  const [cell] = generalCampaign(registry, { system, parameters: {}, seeds: seedRange(1, 1) }).cells;
-  const drawn = Array.from({ length: 150 }, (_, i) => cell!.draw!(i).spec.nemeses).flat();
+  const [planned] = generalCampaign(registry, { system, parameters: {}, seeds: seedRange(1, 1) }).tests;
+  const drawn = Array.from({ length: 600 }, (_, seed) => seed)
+    .filter((seed) => seed < 150 || planned!.scenarioOf!(seed) === 'partitions between roles')
+    .flatMap((seed) => planned!.draw!(seed).spec.nemeses);
   const targetsOf = (nemesis: string) =>
     new Set(
       drawn
@@ -136,9 +138,9 @@ async function changed(fields: Partial<System>, deployment: Partial<ProcessDeplo
   return { system, registry: { ...registry, systems: { [system]: { ...original, deploy, ...fields } } } };
 }
 
-async function cellWith(deployment: Partial<ProcessDeployment>) {
+async function testWith(deployment: Partial<ProcessDeployment>) {
   const { system, registry } = await changed({}, deployment);
-  return generalCampaign(registry, { system, parameters: {}, seeds: seedRange(1, 1) }).cells[0]!;
+  return generalCampaign(registry, { system, parameters: {}, seeds: seedRange(1, 1) }).tests[0]!;
 }
 
 test.each<[string, Partial<System>]>([
@@ -174,7 +176,7 @@ test.each(['partition', 'disk', 'clock'])('%s cannot hit one process', async (na
 });
 
 test('the general campaign hits processes that share a node, and only supervised children', async () => {
-  const cell = await cellWith({
+  const planned = await testWith({
     processes: ({ role }) =>
       (role === 'gateway' ? ['proxy', 'cache'] : [role!]).map((name) => ({
         name,
@@ -182,8 +184,9 @@ test('the general campaign hits processes that share a node, and only supervised
         supervises: name === 'proxy',
       })),
   });
-  const drawn = Array.from({ length: 200 }, (_, i) => cell.draw!(i).spec.nemeses)
-    .flat()
+  const drawn = Array.from({ length: 1_500 }, (_, seed) => seed)
+    .filter((seed) => planned.scenarioOf!(seed) === 'single processes')
+    .flatMap((seed) => planned.draw!(seed).spec.nemeses)
     .flatMap(({ name, parameters: { hosts, process } }) => (process ? `${name} ${hosts} ${process}` : []));
   expect(new Set(drawn)).toEqual(
     new Set(
@@ -194,11 +197,11 @@ test('the general campaign hits processes that share a node, and only supervised
 
 test("a run with one role's failover time does not aim at a slower role", async () => {
   const role = { nodes: 3, leader: true, clients: true, members: true };
-  const cell = await cellWith({ roles: { slow: role, fast: role }, leads: async () => true });
-  await cell.failover!.measure(async ({ nemeses }) => ({
+  const planned = await testWith({ roles: { slow: role, fast: role }, leads: async () => true });
+  await planned.failover!.measure(async ({ nemeses }) => ({
     failover: (nemeses[0]!.parameters.hosts === 'slow' ? 5 : 1) * SECOND,
   }));
-  const specs = Array.from({ length: 60 }, (_, i) => cell.draw!(i).spec);
+  const specs = Array.from({ length: 60 }, (_, i) => planned.draw!(i).spec);
   const targetsAt = (time: number) =>
     new Set(
       specs

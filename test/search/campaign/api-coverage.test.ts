@@ -5,11 +5,11 @@ import { registry } from '../../../src/run/registry.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { Tally } from '../../../src/search/campaign/tally.ts';
 
-const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: seedRange(1, 1) });
-const compare = cells.find(({ resolved }) => resolved.spec.workload === 'compare')!;
+const { tests } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: seedRange(1, 1) });
+const compare = tests.find(({ resolved }) => resolved.spec.workload === 'compare')!;
 
 test('compare gets at least a quarter of the work', () => {
-  const total = cells.reduce((sum, { weight }) => sum + weight!, 0);
+  const total = tests.reduce((sum, { weight }) => sum + weight!, 0);
   expect(compare.weight! / total).toBeGreaterThanOrEqual(1 / 4);
 });
 
@@ -19,8 +19,8 @@ test('some runs of compare have one client, and others have several', () => {
 });
 
 test('a command counts as used if it has succeeded in any run', () => {
-  const tally = new Tally(new Map([['cell', compare.resolved.spec]]));
-  const run = { cell: 'cell', valid: true, operations: 0, faults: 0, events: 0, nanos: 0 } as const;
+  const tally = new Tally(new Map([['testId', compare.resolved.spec]]));
+  const run = { testId: 'testId', valid: true, operations: 0, faults: 0, events: 0, nanos: 0 } as const;
   expect(apiCoverageOf(tally, 'etcd')).toBeUndefined();
   tally.add({ ...run, seed: 1, commands: { Put: true, Range: false, Txn: false } });
   tally.add({ ...run, seed: 2, commands: { Put: false, Range: true, Txn: false } });

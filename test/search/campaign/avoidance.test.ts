@@ -37,9 +37,9 @@ async function campaignWith(fails: (spec: TestSpec) => boolean, kind = 'livelock
 const has = (pattern: RegExp) => (spec: TestSpec) => pattern.test(JSON.stringify(spec));
 
 test.each([
-  ['operation compact', 0.2, has(/"operations":"compact"/)],
-  ['setting snapshot-count=(any)', 0.25, has(/snapshot-count/)],
-  ['operation compact', 0.3, has(/snapshot-count|"operations":"compact"/)],
+  ['operation compact', 0.3, has(/"operations":"compact"/)],
+  ['setting snapshot-count=(any)', 0.4, has(/snapshot-count/)],
+  ['operation compact', 0.45, has(/snapshot-count|"operations":"compact"/)],
   ['fault power loss', 0.4, has(/lose-unsynced|power-loss/)],
   ['workload append', 0.4, has(/"workload":"append"/)],
 ])(
@@ -76,12 +76,16 @@ function drawsAfter(
   { failing = [KILL, PAUSE, CUT], passing = [PAUSE], kind = 'crashed', isKnown }: Scenario = {},
 ) {
   const known = [{ id: 'a', finding: 'crashed in etcd; needs kill' }];
-  const tally = new Tally(new Map([['cell', campaign.cells[0]!.resolved.spec]]), true, isKnown ? known : []);
+  const tally = new Tally(
+    new Map([['testId', campaign.tests[0]!.resolved.spec]]),
+    true,
+    isKnown ? known : [],
+  );
   const causes = [{ id: 'a', symptom: kind, kind, faults: ['kill', 'pause'] }];
   for (const [seed, result] of [...results].entries()) {
-    const parts = { group: 'other', families: [], ingredients: result === 'x' ? failing : passing };
+    const parts = { group: 'other', faults: [], ingredients: result === 'x' ? failing : passing };
     tally.add({
-      cell: 'cell',
+      testId: 'testId',
       seed,
       valid: result !== 'x',
       parts,

@@ -2,7 +2,7 @@
 // @module-tag randomized
 import { afterAll, expect, test } from 'vitest';
 import { asExpected } from '../../../src/cli/reports/campaign-outcome.ts';
-import type { Cell } from '../../../src/core/spec/campaign/campaign.ts';
+import type { CampaignTest } from '../../../src/core/spec/campaign/campaign.ts';
 import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -22,23 +22,23 @@ const SEEDS_THAT_PASS = 10 * EFFORT;
 const SYSTEMS = ['abd', 'lww-map'];
 
 const builtIn = builtInCampaign(registry, { right: 1, bug: SEEDS_THAT_FIND });
-const cells = builtIn.cells.filter(({ resolved }) => SYSTEMS.includes(resolved.spec.system));
-const hasBugs = ({ resolved }: Cell) => resolved.spec.bugs.length > 0;
+const tests = builtIn.tests.filter(({ resolved }) => SYSTEMS.includes(resolved.spec.system));
+const hasBugs = ({ resolved }: CampaignTest) => resolved.spec.bugs.length > 0;
 
 const pool = new RunPool();
 afterAll(() => pool.close());
 
-async function run(name: string, some: readonly Cell[]): Promise<CampaignRun> {
+async function run(name: string, some: readonly CampaignTest[]): Promise<CampaignRun> {
   const store = new Store(temporary('store'));
   store.prepare();
-  const campaign = new CampaignRun({ ...builtIn, name, cells: some }, store, true);
+  const campaign = new CampaignRun({ ...builtIn, name, tests: some }, store, true);
   await campaign.perform(localExecutor(pool));
   return campaign;
 }
 
 /** The seeds of a right system are shared out among its workloads; a shorter run is as good a trap for an accusation. */
-function forPassing(cell: Cell): Cell {
-  const { resolved } = cell;
+function forPassing(planned: CampaignTest): CampaignTest {
+  const { resolved } = planned;
   const workloads = Object.keys(registry.systems[resolved.spec.system]!.serves).length;
   return {
     seeds: seedRange(1, Math.ceil(SEEDS_THAT_PASS / workloads)),
@@ -47,18 +47,18 @@ function forPassing(cell: Cell): Cell {
 }
 
 test(`every bug is found within ${SEEDS_THAT_FIND} seeds, by the nemeses that its documentation names`, async () => {
-  const { cells: tests, tally, campaign } = await run('bugs', cells.filter(hasBugs));
-  const missed = [...tests]
-    .filter(([id, cell]) => !asExpected(cell.resolved.spec, tally.cells.get(id)!, campaign))
+  const { tests: bugs, tally, campaign } = await run('bugs', tests.filter(hasBugs));
+  const missed = [...bugs]
+    .filter(([id, planned]) => !asExpected(planned.resolved.spec, tally.tests.get(id)!, campaign))
     .map(([, { resolved }]) => `${resolved.spec.system} ${resolved.spec.bugs}`);
   expect(missed).toEqual([]);
-  expect(tests.size).toBeGreaterThan(3);
+  expect(bugs.size).toBeGreaterThan(3);
 });
 
 test(`no right system is accused in ${SEEDS_THAT_PASS} swarms of faults, and no pass is vacuous`, async () => {
-  const right = cells.filter((cell) => !hasBugs(cell)).map(forPassing);
+  const right = tests.filter((planned) => !hasBugs(planned)).map(forPassing);
   const { tally } = await run('right', right);
   expect(tally.findings.all).toEqual([]);
-  expect(tally.blindSpots.all.map(({ text, first }) => [text, first.cell])).toEqual([]);
+  expect(tally.blindSpots.all.map(({ text, first }) => [text, first.testId])).toEqual([]);
   expect(tally.total.valid).toBeGreaterThanOrEqual(SYSTEMS.length * SEEDS_THAT_PASS);
 });

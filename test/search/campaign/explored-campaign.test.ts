@@ -6,6 +6,7 @@ import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { Executor, RunSummary } from '../../../src/search/campaign/chunk.ts';
 import { localExecutor } from '../../../src/search/campaign/local-executor.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
+import { readRun } from '../../../src/search/campaign/stored-names.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { campaignOf, fakeExecutor } from './fake-executor.ts';
@@ -41,8 +42,8 @@ function storeNamed(name: string): Store {
 
 /** Every line of the index but for when its run was over, in the order of the trials. */
 function trialsIn(store: Store): RunSummary[] {
-  const lines = linesOf(store.folder).map((line): RunSummary => ({ ...JSON.parse(line), at: 0 }));
-  return lines.sort((a, b) => (a.cell < b.cell ? -1 : a.cell > b.cell ? 1 : a.trial! - b.trial!));
+  const lines = linesOf(store.folder).map((line) => ({ ...readRun(JSON.parse(line)), at: 0 }));
+  return lines.sort((a, b) => (a.testId < b.testId ? -1 : a.testId > b.testId ? 1 : a.trial! - b.trial!));
 }
 
 /** Performs a campaign, which is interrupted after so many chunks. */
@@ -78,7 +79,7 @@ test(
     expect(kept.length).toBeGreaterThan(0);
     for (const file of kept) expect(readFileSync(join(whole.runs, file), 'utf8')).toContain('steering:');
     // A branch has the seed of the run that it comes from.
-    expect(new Set(trials.map(({ cell, seed }) => `${cell} ${seed}`)).size).toBeLessThan(88);
+    expect(new Set(trials.map(({ testId, seed }) => `${testId} ${seed}`)).size).toBeLessThan(88);
   },
   SLOW,
 );
@@ -127,7 +128,7 @@ test('a test that is to fail so often ends with the round in which it does', asy
     spec.bugs.length > 0 && Number(seed) >= 10 ? 'stale' : undefined,
   );
   await run.perform(hasBug);
-  const [wrong, right] = [...run.tally.cells.values()];
+  const [wrong, right] = [...run.tally.tests.values()];
   // Seeds 10 and 11 are in the second round of eight.
   expect(wrong).toMatchObject({ runs: 16, invalid: 7 });
   expect(right).toMatchObject({ runs: 44, valid: 44 });

@@ -7,8 +7,8 @@ import type { Chunk, Executor, RunReport } from '../../../src/search/campaign/ch
 
 /** The guidance of a campaign whose survey is over, and which avoids nothing. */
 export const UNGUIDED: Guidance = {
-  undealt: new Set(),
-  focused: new Map(),
+  pendingFaults: new Set(),
+  scenarioRuns: new Map(),
   avoided: { single: new Map(), cluster: new Map() },
 };
 
@@ -66,11 +66,11 @@ export function fakeExecutor(
   };
 }
 
-export function report({ cell, spec, trial }: Chunk, seed: Seed, kind: string | undefined): RunReport {
-  const fingerprint = `${cell}-${seed}`;
+export function report({ testId, spec, trial }: Chunk, seed: Seed, kind: string | undefined): RunReport {
+  const fingerprint = `${testId}-${seed}`;
   const events = 1_000 - Number(seed);
   const counts = { operations: 10, faults: 1, events, nanos: 2e9 };
-  const line = { cell, seed, trial, valid: kind === undefined, fingerprint, ...counts };
+  const line = { testId, seed, trial, valid: kind === undefined, fingerprint, ...counts };
   if (kind === undefined) return { line, took: 1 };
   const outcome = {
     spec: { ...spec, seed },

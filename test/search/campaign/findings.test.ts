@@ -63,7 +63,7 @@ function findingsOf(runs: readonly (readonly Cause[])[], known?: readonly KnownF
   const findings = new Findings(known);
   for (const [seed, causes] of runs.entries())
     findings.add(
-      { cell: 'c', seed, valid: false, events: 100 - seed } as RunSummary,
+      { testId: 'c', seed, valid: false, events: 100 - seed } as RunSummary,
       ETCD.spec,
       causes,
       true,
@@ -312,7 +312,7 @@ describe('grouping', () => {
   test('the store needs only a few runs of a finding', () => {
     const findings = new Findings([entryFor('lost data', 'delay')]);
     const kept = [delayed, both, delayed, both, both, killed].map((run, seed) => {
-      const line = { cell: 'c', seed, valid: false, events: 1 } as RunSummary;
+      const line = { testId: 'c', seed, valid: false, events: 1 } as RunSummary;
       const isKept = findings.needsRun(line, ETCD.spec, run, true, false);
       findings.add(isKept ? { ...line, run: `etcd-${seed}` } : line, ETCD.spec, run, true);
       return isKept;
@@ -419,7 +419,7 @@ describe('a known finding hides', () => {
 
   test('no other reason for an unknown verdict', () => {
     const kinds = ['unknown: no read', 'unknown: key 1 is too hard', 'unknown: key 2 is too hard'];
-    const line = { cell: 'c', seed: 1, valid: 'unknown', events: 1, kinds } as unknown as RunSummary;
+    const line = { testId: 'c', seed: 1, valid: 'unknown', events: 1, kinds } as unknown as RunSummary;
     const run = causesFromSummary(line, ETCD.spec, false);
     const findings = new Findings([{ id: run[0]!.id, reason: 'tracked' }]);
     findings.add(line, ETCD.spec, run);
@@ -495,7 +495,7 @@ describe('under a known ID', () => {
         ...Object.fromEntries(doubts.map((text) => [text, 'ignored-error'])),
       };
       const line = {
-        cell: 'c',
+        testId: 'c',
         seed: 1,
         valid: 'unknown',
         events: 1,

@@ -8,10 +8,10 @@ import { randomOf } from '../../../src/core/world/random.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { worldKeyOf } from '../../../src/run/snapshots/snapshot.ts';
-import { deployed } from '../../../src/search/campaign/general/cluster.ts';
 import { DrawTally } from '../../../src/search/campaign/general/draw-tally.ts';
 import { planOf } from '../../../src/search/campaign/general/gaps.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { deployed } from '../../../src/search/campaign/general/subject.ts';
 import { nextInSurvey } from '../../../src/search/campaign/general/survey.ts';
 import { drawSetup } from '../../../src/search/campaign/native/draw-native.ts';
 import { noCounts } from '../../../src/search/campaign/native/protocol.ts';
@@ -27,7 +27,7 @@ function campaignOf(system: string, parameters: Readonly<Record<string, string>>
 }
 
 function drawn(system: string, parameters: Readonly<Record<string, string>>, seeds: number): SystemTest[] {
-  return campaignOf(system, parameters).cells.flatMap(({ draw }) =>
+  return campaignOf(system, parameters).tests.flatMap(({ draw }) =>
     Array.from({ length: seeds }, (_, i) => draw!(i + 1) as SystemTest),
   );
 }
@@ -50,8 +50,8 @@ test.each(Object.keys(linuxSystems))(
 );
 
 test('seeds vary the nodes, the load, the tunables and the faults', () => {
-  const specs = drawn('etcd', {}, 40).map(({ spec }) => spec);
-  expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 5]));
+  const specs = drawn('etcd', {}, 120).map(({ spec }) => spec);
+  expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]));
   expect(new Set(specs.map(({ syncAtStart = false }) => syncAtStart)).size).toBe(2);
   expect(new Set(specs.map(({ rate }) => rate)).size).toBeGreaterThan(10);
   expect(new Set(specs.map(({ systemParameters }) => systemParameters.settings)).size).toBeGreaterThan(10);
@@ -61,8 +61,11 @@ test('seeds vary the nodes, the load, the tunables and the faults', () => {
 });
 
 test('every workload gets every kind of fault, trials at sites and a run without faults', () => {
-  for (const { draw, focusOf } of campaignOf('etcd').cells) {
-    const runs = Array.from({ length: 96 }, (_, i) => JSON.stringify(draw!(96 + i).spec.nemeses));
+  for (const { draw, scenarios, scenarioOf } of campaignOf('etcd').tests) {
+    const seeds = Array.from({ length: 500 }, (_, i) => i);
+    const runs = [...scenarios!.keys()]
+      .flatMap((name) => seeds.filter((seed) => scenarioOf!(seed) === name).slice(0, 6))
+      .map((seed) => JSON.stringify(draw!(seed).spec.nemeses));
     const faults = [
       'lose-unsynced',
       '"partition"',
@@ -74,31 +77,32 @@ test('every workload gets every kind of fault, trials at sites and a run without
       '"sites"',
     ];
     for (const fault of faults) expect(runs.join()).toContain(fault);
-    const quiet = Array.from({ length: 500 }, (_, i) => i).filter((seed) => focusOf!(seed) === 'load');
-    expect(quiet.some((seed) => draw!(seed).parts.families.every((name) => name === 'maintenance'))).toBe(
-      true,
-    );
+    const quiet = seeds.filter((seed) => scenarioOf!(seed) === 'load');
+    expect(quiet.some((seed) => draw!(seed).parts.faults.every((name) => name === 'maintenance'))).toBe(true);
   }
 });
 
-test("a cell's runs do not depend on which cells are selected", () => {
-  const first = campaignOf('postgres').cells.map(({ draw }) => draw!(1).spec);
-  expect(first).toContainEqual(campaignOf('postgres', {}, ['bank']).cells[1]!.draw!(1).spec);
+test("a test's runs do not depend on which tests are selected", () => {
+  const first = campaignOf('postgres').tests.map(({ draw }) => draw!(1).spec);
+  expect(first).toContainEqual(campaignOf('postgres', {}, ['bank']).tests[1]!.draw!(1).spec);
 });
 
 /** Schedules runs of etcd. A native batch takes four times as long as a run. */
 function scheduled(runs: number, unavailable?: string) {
-  const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
-  const byWorkload = new Map(cells.map((cell) => [cell.resolved.spec.workload, cell]));
+  const { tests } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
+  const byWorkload = new Map(tests.map((planned) => [planned.resolved.spec.workload, planned]));
   const scheduler = new Scheduler(byWorkload);
   const tally = new DrawTally();
   const lines = Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
-    const [cell, seed] = [chunk.cell, chunk.seeds[0]!];
-    const { parts, spec } = byWorkload.get(cell)!.draw!(seed, { ...UNGUIDED, focused: tally.focused });
+    const [testId, seed] = [chunk.testId, chunk.seeds[0]!];
+    const { parts, spec } = byWorkload.get(testId)!.draw!(seed, {
+      ...UNGUIDED,
+      scenarioRuns: tally.scenarioRuns,
+    });
     const native = chunk.native && { counts: noCounts(), unavailable };
     const line = {
-      cell,
+      testId,
       seed,
       valid: true,
       parts,
@@ -111,15 +115,15 @@ function scheduled(runs: number, unavailable?: string) {
     tally.add(line as never);
     return line;
   });
-  return { cells, lines, tally };
+  return { tests, lines, tally };
 }
 
-test('100 runs try every workload, and most pairs of families', () => {
-  const { cells, lines, tally } = scheduled(100);
-  expect(new Set(lines.map(({ cell }) => cell)).size).toBe(cells.length);
-  const { possible, neverMet } = tally.pairsIn(planOf(cells));
+test('100 runs try every workload, and most pairs of fault types', () => {
+  const { tests, lines, tally } = scheduled(100);
+  expect(new Set(lines.map(({ testId }) => testId)).size).toBe(tests.length);
+  const { possible, neverMet } = tally.pairsIn(planOf(tests));
   expect(possible).toBeGreaterThan(80);
-  expect(neverMet.length).toBeLessThan(possible / 3);
+  expect(neverMet.length).toBeLessThan(possible / 2);
 });
 
 test('replication gets half of even a short campaign, and native runs a tenth of a long campaign', () => {
@@ -131,30 +135,31 @@ test('replication gets half of even a short campaign, and native runs a tenth of
 });
 
 test.each([
-  [() => [], [1]],
-  [(_: unknown, _nodes: unknown) => [], [1, 3, 5]],
-])('a compatible server runs as a cluster only if its nodes can know of each other', (processes, sizes) => {
+  [() => [], 1],
+  [(_: unknown, _nodes: unknown) => [], 7],
+])('a compatible server runs as a cluster only if its nodes can know of each other', (processes, most) => {
   const mine = compatibleServer({ name: 'mine', protocol: 'redis', deploy: () => ({ processes }) });
-  const { cells } = generalCampaign(
+  const { tests } = generalCampaign(
     { ...registry, systems: { mine } },
     { system: 'mine', parameters: {}, workloads: ['set'], seeds: endless(1) },
   );
-  const nodes = Array.from({ length: 80 }, (_, seed) => cells[0]!.draw!(seed).spec.nodes);
-  expect([...new Set(nodes)].sort()).toEqual(sizes);
+  const nodes = Array.from({ length: 80 }, (_, seed) => tests[0]!.draw!(seed).spec.nodes);
+  expect([Math.min(...nodes), Math.max(...nodes)]).toEqual([1, most]);
 });
 
 test('an operation that needs peers is drawn only for clusters', () => {
   const specs = drawn('etcd', {}, 12).map(({ spec }) => spec);
   const sizes = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('move-leader'));
-  expect(Math.min(...sizes.map(({ nodes }) => nodes))).toBe(3);
+  expect(Math.min(...sizes.map(({ nodes }) => nodes))).toBeGreaterThan(1);
 });
 
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {
-  const { draw } = campaignOf('zookeeper', {}, ['register']).cells[0]!;
+  const { draw, scenarioOf } = campaignOf('zookeeper', {}, ['register']).tests[0]!;
   // A run that loses a minority has a longer client timeout.
-  const tests = Array.from({ length: 96 }, (_, i) => draw!(i + 1)).filter(
-    ({ parts }) => !parts.families.includes('lost minority'),
-  ) as SystemTest[];
+  const tests = Array.from({ length: 600 }, (_, i) => i + 1)
+    .filter((seed) => seed <= 96 || scenarioOf!(seed) === 'load')
+    .map((seed) => draw!(seed))
+    .filter(({ parts }) => !parts.faults.includes('lost minority')) as SystemTest[];
   // Only a run with nemeses polls for leaders, so a run without them has another world. So have a single node and changing members.
   const boots = tests.map(
     ({ spec }) =>
@@ -168,16 +173,16 @@ test('16 seeds of a slow system can share the snapshot of one boot, although the
 });
 
 test('clients keep their usual timeout if a minority stays down during the final reads', () => {
-  const { draw, resolved } = campaignOf('etcd', {}, ['set']).cells[0]!;
+  const { draw, resolved } = campaignOf('etcd', {}, ['set']).tests[0]!;
   const losses = Array.from({ length: 200 }, (_, i) => draw!(i)).filter(({ parts }) =>
-    parts.families.includes('lost minority'),
+    parts.faults.includes('lost minority'),
   );
   expect(new Set(losses.map(({ spec }) => spec.timeout))).toEqual(new Set([resolved.spec.timeout]));
 });
 
 test('a parameter leaves out the variants that contradict it', () => {
   const levels = (system: string, parameters: Readonly<Record<string, string>>) =>
-    campaignOf(system, parameters, ['sql']).cells.map(({ resolved }) => {
+    campaignOf(system, parameters, ['sql']).tests.map(({ resolved }) => {
       const { isolation, 'judged-as': model } = resolved.spec.systemParameters;
       return `${isolation} as ${model}`;
     });
@@ -191,7 +196,7 @@ test('a parameter leaves out the variants that contradict it', () => {
 
 test('servers get their roles where they can, and their findings keep their subjects', () => {
   const testsOf = (system: string, parameters = {}) =>
-    campaignOf(system, parameters, ['set']).cells.map(({ resolved }) => resolved);
+    campaignOf(system, parameters, ['set']).tests.map(({ resolved }) => resolved);
   const groups = (system: string, parameters = {}) =>
     testsOf(system, parameters).map(
       (one) => one.kind === 'system' && one.topology.map(({ name }) => name).join(),
@@ -205,20 +210,20 @@ test('servers get their roles where they can, and their findings keep their subj
   expect(testsOf('redis-cluster').map(subjectOf)).toEqual(['redis-cluster']);
 });
 
-test('a workload gets the focuses whose effects it can observe', () => {
-  const hasKind = (kind: string, ...cells: string[]) =>
-    cells.map((cell) => {
-      const [system, workload] = cell.split(' ');
-      return campaignOf(system!, {}, [workload!]).cells[0]!.focuses!.has(kind);
+test('a workload gets the scenarios whose effects it can observe', () => {
+  const hasKind = (kind: string, ...tests: string[]) =>
+    tests.map((planned) => {
+      const [system, workload] = planned.split(' ');
+      return campaignOf(system!, {}, [workload!]).tests[0]!.scenarios!.has(kind);
     });
   expect(hasKind('lag', 'etcd set', 'sqlite sql')).toEqual([true, false]);
   expect(hasKind('disk errors', 'etcd set', 'zookeeper set')).toEqual([true, false]);
   expect(hasKind('corruption', 'nats set', 'nats register', 'etcd set')).toEqual([true, false, false]);
 });
 
-test('restores have their own focus, which does not take the time for replication on a single server', () => {
+test('restores have their own scenario, which does not take the time for replication on a single server', () => {
   const groupOf = (system: string, workload: string) =>
-    campaignOf(system, {}, [workload]).cells[0]!.focuses!.get('restores')?.group;
+    campaignOf(system, {}, [workload]).tests[0]!.scenarios!.get('restores')?.group;
   expect(groupOf('etcd', 'set')).toBe('replication');
   expect(groupOf('postgres', 'set')).toBe('other');
   expect(groupOf('etcd', 'append')).toBeUndefined();
@@ -294,33 +299,33 @@ test('a tunable parameter is drawn with the operations that it enables, unless t
 });
 
 test('with a previous release, PostgreSQL has standbys, and every second run of the survey is an upgrade', () => {
-  const cellsWith = (parameters: Readonly<Record<string, string>>) =>
+  const testsWith = (parameters: Readonly<Record<string, string>>) =>
     generalCampaign(registry, { system: 'postgres', parameters, upgradeFrom: '/opt/old', seeds: endless(1) })
-      .cells;
-  const topologies = (cells: ReturnType<typeof cellsWith>) => [
-    ...new Set(cells.map(({ resolved }) => (resolved as SystemTest).systemParameters.replication)),
+      .tests;
+  const topologies = (tests: ReturnType<typeof testsWith>) => [
+    ...new Set(tests.map(({ resolved }) => (resolved as SystemTest).systemParameters.replication)),
   ];
-  expect(topologies(cellsWith({}))).toEqual(['streaming']);
-  expect(topologies(cellsWith({ replication: 'none' }))).toEqual(['none']);
-  expect(topologies(campaignOf('postgres').cells)).toEqual(['none']);
+  expect(topologies(testsWith({}))).toEqual(['streaming']);
+  expect(topologies(testsWith({ replication: 'none' }))).toEqual(['none']);
+  expect(topologies(campaignOf('postgres').tests)).toEqual(['none']);
 
-  const slots = cellsWith({}).flatMap((cell) =>
-    [...cell.focuses!].map(([focus, { weight }]) => ({ cell, focus, weight, runs: 0 })),
+  const all = testsWith({}).flatMap((planned) =>
+    [...planned.scenarios!].map(([scenario, { weight }]) => ({ test: planned, scenario, weight, runs: 0 })),
   );
   const order: string[] = [];
-  for (let next = nextInSurvey(slots, new Set()); next; next = nextInSurvey(slots, new Set())) {
+  for (let next = nextInSurvey(all, new Set()); next; next = nextInSurvey(all, new Set())) {
     next.runs++;
-    order.push(next.focus);
+    order.push(next.scenario);
   }
   expect(order.length).toBeGreaterThan(24);
-  expect(order.map((focus) => focus === 'upgrades')).toEqual(order.map((_, i) => i % 2 === 0));
+  expect(order.map((scenario) => scenario === 'upgrades')).toEqual(order.map((_, i) => i % 2 === 0));
 });
 
 test('a campaign that keeps the configuration draws faults, but no variants or settings', () => {
   const parameters = { settings: 'work_mem=1MB' };
   const options = { system: 'postgres', parameters, seeds: seedRange(1, 1), keepsConfig: true };
-  const { name, cells } = generalCampaign(registry, options);
-  const specs = cells.flatMap(({ draw }) => [1, 2, 3, 4].map((seed) => draw!(seed).spec));
+  const { name, tests } = generalCampaign(registry, options);
+  const specs = tests.flatMap(({ draw }) => [1, 2, 3, 4].map((seed) => draw!(seed).spec));
   const own = resolveSpec({ system: 'postgres', systemParameters: parameters, seed: 1 }, registry).spec;
   for (const { systemParameters } of specs) expect(systemParameters).toEqual(own.systemParameters);
   expect(specs.some(({ nemeses }) => nemeses.length > 0)).toBe(true);
@@ -329,9 +334,14 @@ test('a campaign that keeps the configuration draws faults, but no variants or s
 });
 
 test('native runs that keep the configuration draw no settings from the list of the server', () => {
-  const cell = campaignOf('etcd', {}, ['compare']).cells[0]!.resolved as SystemTest;
-  const subject = { cell, settings: { a: [1] }, resolve: () => cell, deploy: () => deployed(cell) } as never;
+  const planned = campaignOf('etcd', {}, ['compare']).tests[0]!.resolved as SystemTest;
+  const subject = {
+    test: planned,
+    settings: { a: [1] },
+    resolve: () => planned,
+    deploy: () => deployed(planned),
+  } as never;
   const parameters = (keepsConfig: boolean) => drawSetup(subject, randomOf(1), keepsConfig).parameters;
-  expect(parameters(true)).toEqual(cell.spec.systemParameters);
-  expect(parameters(false)).not.toEqual(cell.spec.systemParameters);
+  expect(parameters(true)).toEqual(planned.spec.systemParameters);
+  expect(parameters(false)).not.toEqual(planned.spec.systemParameters);
 });

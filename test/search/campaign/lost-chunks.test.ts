@@ -16,14 +16,14 @@ import { NO_REDIS, type RedisServer, startRedis } from './redis-server.ts';
 const temporary = temporaryFolder();
 
 const { spec } = resolveSpec({ system: 'abd', seed: 1 }, registry);
-const chunk: Chunk = { cell: 'c0ffee', spec, seeds: [7], untilInvalid: false };
+const chunk: Chunk = { testId: 'c0ffee', spec, seeds: [7], untilInvalid: false };
 
 /** An answer that says who gave it. */
 const answerBy = (worker: number): ChunkAnswer => ({
   worker: String(worker),
   reports: [
     {
-      line: { cell: 'c0ffee', seed: 7, valid: true, operations: worker, faults: 0, events: 0, nanos: 0 },
+      line: { testId: 'c0ffee', seed: 7, valid: true, operations: worker, faults: 0, events: 0, nanos: 0 },
       took: 1,
       hasWhole: false,
     },

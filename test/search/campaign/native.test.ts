@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
-import { NATIVE } from '../../../src/search/campaign/general/families.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { NATIVE } from '../../../src/search/campaign/general/scenarios.ts';
 import { ROOT } from '../../source-files.ts';
 import { PYTHON, SANDBOX, TRACING } from '../../suite/requirements.ts';
 import { project } from '../../worlds/node/project.ts';
@@ -91,12 +91,14 @@ function projectWith(hook: string): string {
 /** Runs a campaign that consists of one batch of native runs. */
 async function campaign(cwd: string) {
   const system = join(cwd, 'counters.mjs');
-  const [cell] = generalCampaign(await registryWith({ system }), {
+  const [planned] = generalCampaign(await registryWith({ system }), {
     system,
     parameters: {},
     seeds: endless(1),
-  }).cells;
-  const seed = Array.from({ length: 99 }, (_, i) => i + 1).find((one) => cell!.focusOf!(one) === NATIVE);
+  }).tests;
+  const seed = Array.from({ length: 99 }, (_, i) => i + 1).find(
+    (one) => planned!.scenarioOf!(one) === NATIVE,
+  );
   const flags = ['--threads', '1', '--no-report', '--seed', String(seed), '--seeds', '1'];
   return start(cwd, 'campaign', './counters.mjs', ...flags);
 }

@@ -15,8 +15,8 @@ test('log lines that differ only in their dates, numbers and IDs are one behavio
 
 test('a campaign has not levelled off while its search of sites still crashes new sites', () => {
   const novelty = new Novelty();
-  const add = (focus: string, kills?: number) => {
-    const line = { parts: { focus } };
+  const add = (scenario: string, kills?: number) => {
+    const line = { parts: { scenario } };
     const sites = kills === undefined ? undefined : [{ site: { id: 'a' }, trials: [kills, 0] }];
     const report = { line, behaviours: [1], sites } as unknown as RunReport;
     novelty.add({ ...report.line, ...novelty.newIn(report) });

@@ -20,9 +20,9 @@ afterEach(() => vi.unstubAllEnvs());
 
 const kill = { at: 5, kind: 'process/kill', node: 'n1' } as const;
 const { spec } = resolveSpec({ system: 'spanner', seed: 1, script: { faults: [kill] } }, registry);
-const chunk: Chunk = { cell: 'c0ffee', spec, seeds: [7, 'x'], untilInvalid: false };
+const chunk: Chunk = { testId: 'c0ffee', spec, seeds: [7, 'x'], untilInvalid: false };
 const line: RunSummary = {
-  ...{ cell: 'c0ffee', seed: 7, valid: false, fingerprint: 'f' },
+  ...{ testId: 'c0ffee', seed: 7, valid: false, fingerprint: 'f' },
   ...{ operations: 1, faults: 0, events: 3, nanos: 4, kinds: ['lost'] },
 };
 const overTheWire = (data: unknown) => JSON.parse(JSON.stringify(data));
@@ -57,7 +57,7 @@ test('of an answer nothing is used but what a campaign asked for', () => {
 test.each([
   ['nothing', undefined],
   ['another seed', { reports: [{ line: { ...line, seed: 8 }, took: 1, hasWhole: false }] }],
-  ['another test', { reports: [{ line: { ...line, cell: 'other' }, took: 1, hasWhole: false }] }],
+  ['another test', { reports: [{ line: { ...line, testId: 'other' }, took: 1, hasWhole: false }] }],
   ['the same run twice', { reports: [line, line].map((one) => ({ line: one, took: 1, hasWhole: false })) }],
   ['no number', { reports: [{ line: { ...line, events: '../x' }, took: 1, hasWhole: false }] }],
 ])('an answer with %s ends the campaign with a clear line', (_, answer) => {

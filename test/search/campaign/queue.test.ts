@@ -174,8 +174,8 @@ test.runIf(NO_REDIS === undefined)(
       /a run failed because of a disk error on .*: .*ENOSPC.*its runs were returned to the queue/,
     );
     await readyWorker(redis!.url, ...own);
-    const [cell] = (await campaign).stdout.split('\n');
-    expect(JSON.parse(cell!)).toMatchObject({ runs: 5, crashed: 0 });
+    const [line] = (await campaign).stdout.split('\n');
+    expect(JSON.parse(line!)).toMatchObject({ runs: 5, crashed: 0 });
   },
   SLOW,
 );

@@ -48,7 +48,7 @@ function queueOf(findings: Findings) {
 
 function offer(queue: ReductionQueue, symptom: string, kind: string, faults: string[] = [], events = 1) {
   const causes = [{ id: `${kind} ${faults}`, subject: 'raft', symptom, kind, summary: kind, faults }];
-  queue.offer({ cell: 'c', run: kind, events, causes } as never, { resolved } as never);
+  queue.offer({ testId: 'c', run: kind, events, causes } as never, { resolved } as never);
 }
 
 const takeAll = (
@@ -86,7 +86,7 @@ test('a reduction that runs out of time keeps its smallest run, and does not cla
   try {
     const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
     const { line, whole } = (
-      await executor.perform({ cell: 'c', spec: resolved.spec, seeds, untilInvalid: true })
+      await executor.perform({ testId: 'c', spec: resolved.spec, seeds, untilInvalid: true })
     ).at(-1)!;
     const causes = causesOf(resolved, whole!.outcome, historyOf(whole!));
     const reduce = async (took: number) => {

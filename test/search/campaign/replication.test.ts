@@ -16,13 +16,13 @@ import { UNGUIDED } from './fake-executor.ts';
 
 const temporary = temporaryFolder();
 
-function cellOf(system: string, parameters = {}, workload = 'set') {
+function testOf(system: string, parameters = {}, workload = 'set') {
   return generalCampaign(registry, { system, parameters, workloads: [workload], seeds: endless(1) })
-    .cells[0]!;
+    .tests[0]!;
 }
 
-function seedsOf({ focusOf }: ReturnType<typeof cellOf>, kind: string) {
-  return Array.from({ length: 200 }, (_, i) => i + 1).filter((seed) => focusOf!(seed) === kind);
+function seedsOf({ scenarioOf }: ReturnType<typeof testOf>, kind: string) {
+  return Array.from({ length: 200 }, (_, i) => i + 1).filter((seed) => scenarioOf!(seed) === kind);
 }
 
 test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'synchronous' }] as const)(
@@ -32,7 +32,7 @@ test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'sync
     const assumes = { ...etcd.assumes, ...limits };
     const systems = { etcd: { ...etcd, assumes, assumesWith: () => assumes } };
     const options = { system: 'etcd', parameters: {}, workloads: ['set'], seeds: endless(1) };
-    const { draw } = generalCampaign({ ...registry, systems }, options).cells[0]!;
+    const { draw } = generalCampaign({ ...registry, systems }, options).tests[0]!;
     const removals = Array.from({ length: 80 }, (_, seed) => {
       const drawn = draw!(seed, UNGUIDED);
       expect(beyondAssumptions(drawn as SystemTest)).toEqual([]);
@@ -44,13 +44,15 @@ test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'sync
   },
 );
 
-test("a user's workload gets the focuses of the workload that it is like", async () => {
+test("a user's workload gets the scenarios of the workload that it is like", async () => {
   const file = temporary('own.mjs');
   writeFileSync(file, "export const workload = { like: 'set', generator: () => ({}), checkers: () => [] };");
-  const [own, set] = (await readGeneralCampaign('etcd', { workload: [file, 'set'] } as never)).cells;
+  const [own, set] = (await readGeneralCampaign('etcd', { workload: [file, 'set'] } as never)).tests;
   expect(own!.draw!(1).spec.workload).toBe(file);
   // The checks after a restore know only the built-in workloads.
-  expect([...own!.focuses!.keys()]).toEqual([...set!.focuses!.keys()].filter((name) => name !== 'restores'));
+  expect([...own!.scenarios!.keys()]).toEqual(
+    [...set!.scenarios!.keys()].filter((name) => name !== 'restores'),
+  );
 });
 
 test.each([
@@ -78,28 +80,28 @@ test.each([
 });
 
 test("a campaign's first churn runs try every way to depose a leader, whatever their seeds", () => {
-  const cell = cellOf('etcd');
-  const [seed] = seedsOf(cell, 'churn');
+  const planned = testOf('etcd');
+  const [seed] = seedsOf(planned, 'churn');
   const kinds = [0, 1, 2, 3].flatMap((earlier) => {
-    const guidance = { ...UNGUIDED, focused: new Map([['churn', earlier]]) };
-    return cell.draw!(seed!, guidance).spec.nemeses[0]!.parameters.kinds;
+    const guidance = { ...UNGUIDED, scenarioRuns: new Map([['churn', earlier]]) };
+    return planned.draw!(seed!, guidance).spec.nemeses[0]!.parameters.kinds;
   });
   expect(new Set(kinds)).toEqual(new Set(Object.keys(STRIKES)));
 });
 
-test('mixed faults overlap on three and five nodes, although the default is three', () => {
-  const cell = cellOf('nats');
-  const specs = seedsOf(cell, 'mixed').map((seed) => cell.draw!(seed).spec);
-  expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([3, 5]));
+test('the faults of a swarm overlap, and on several sizes, although the default is three', () => {
+  const planned = testOf('nats');
+  const specs = seedsOf(planned, 'swarm').map((seed) => planned.draw!(seed).spec);
+  expect(specs.map(({ nodes }) => nodes)).toEqual(expect.arrayContaining([3, 5]));
   expect(specs.map(({ nemeses }) => nemeses.map(({ name }) => name))).toContainEqual(
     expect.arrayContaining(['partition', 'kill', 'clock', 'disk']),
   );
-  expect(cell.focuses!.has('membership')).toBe(false);
+  expect(planned.scenarios!.has('membership')).toBe(false);
 });
 
 test("the probe's pauses outlast Patroni's lease", async () => {
   const durations: unknown[] = [];
-  await cellOf('postgres', { replication: 'sync' }).failover!.measure(async ({ nemeses }) => {
+  await testOf('postgres', { replication: 'sync' }).failover!.measure(async ({ nemeses }) => {
     durations.push(nemeses[0]!.parameters.duration);
     return {};
   });
@@ -107,15 +109,15 @@ test("the probe's pauses outlast Patroni's lease", async () => {
 });
 
 test('a longer probe follows if the first sees no failover, and its result scales the runs', async () => {
-  const cell = cellOf('etcd');
-  const [seed] = seedsOf(cell, 'churn');
-  const before = cell.draw!(seed!).spec;
+  const planned = testOf('etcd');
+  const [seed] = seedsOf(planned, 'churn');
+  const before = planned.draw!(seed!).spec;
   const limits: number[] = [];
   for (let i = 0; i < 2; i++)
-    await cell.failover!.measure(async ({ timeLimit }) =>
+    await planned.failover!.measure(async ({ timeLimit }) =>
       limits.push(timeLimit) === 1 ? {} : { failover: 9.95e9 },
     );
-  const after = cell.draw!(seed!).spec;
+  const after = planned.draw!(seed!).spec;
   expect(limits).toEqual([8e9, 22e9]);
   expect(after.failover).toBe(10e9);
   expect(after.timeLimit).toBeGreaterThan(6 * before.timeLimit);
@@ -126,9 +128,10 @@ test.runIf(TRACING.isMet() && program('etcd').isMet())(
   async () => {
     const run = async (spec: object) => (await runSpec(resolveSpec(spec as never, registry))).outcome;
     const [fast, slow] = [200, 700].map((ms) =>
-      cellOf('etcd', { settings: `election-timeout=${ms};heartbeat-interval=40` }),
+      testOf('etcd', { settings: `election-timeout=${ms};heartbeat-interval=40` }),
     );
-    for (const cell of [fast!, slow!]) await cell.failover!.measure(async (spec) => (await run(spec)).counts);
+    for (const planned of [fast!, slow!])
+      await planned.failover!.measure(async (spec) => (await run(spec)).counts);
     expect(fast!.failover!.measured).toBeLessThan(slow!.failover!.measured!);
     expect(slow!.failover!.measured).toBeGreaterThanOrEqual(0.6e9);
     const spec = { ...fast!.draw!(seedsOf(fast!, 'churn')[0]!).spec, nodes: 3, timeLimit: 3e9 };

@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Chunk, RunSummary } from '../../../src/search/campaign/chunk.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
+import { readRun, storedRun } from '../../../src/search/campaign/stored-names.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { campaignOf, fakeExecutor } from './fake-executor.ts';
@@ -34,13 +35,13 @@ function linesOf(store: Store): RunSummary[] {
   return text
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line));
+    .map((line) => readRun(JSON.parse(line)));
 }
 
-const keys = (lines: readonly RunSummary[]) => lines.map(({ cell, seed }) => `${cell} ${seed}`);
+const keys = (lines: readonly RunSummary[]) => lines.map(({ testId, seed }) => `${testId} ${seed}`);
 const hasBug = (chunk: { spec: { bugs: readonly string[] } }) => chunk.spec.bugs.length > 0;
 
-test('every seed of every cell is run once and leaves a line; failing runs are kept whole', async () => {
+test('every seed of every test is run once and leaves a line; failing runs are kept whole', async () => {
   const store = newStore();
   const run = new CampaignRun(campaignOf(`${TWO}seeds: [1..50, 77]`), store, false);
   const executor = fakeExecutor((seed, chunk) =>
@@ -105,13 +106,15 @@ test('an interrupted campaign goes on where it stopped; a torn line and repeated
   expect(before.length).toBeGreaterThan(5);
   expect(before.length).toBeLessThan(80);
   const file = join(store.folder, 'campaigns', 'c', 'runs.jsonl');
-  appendFileSync(file, `${JSON.stringify(before[0])}\n{"cell":"torn`);
+  appendFileSync(file, `${JSON.stringify(storedRun(before[0]!))}\n{"cell":"torn`);
 
   const again = new CampaignRun(campaignOf(text), store, false);
   expect(again.resumed).toBe(before.length);
   const executor = fakeExecutor(judge);
   await again.perform(executor);
-  const repeated = executor.performed.flatMap((chunk) => chunk.seeds.map((seed) => `${chunk.cell} ${seed}`));
+  const repeated = executor.performed.flatMap((chunk) =>
+    chunk.seeds.map((seed) => `${chunk.testId} ${seed}`),
+  );
   expect(repeated).toHaveLength(80 - before.length);
   expect(repeated.filter((key) => keys(before).includes(key))).toEqual([]);
   expect(again.tally.total).toMatchObject({ runs: 80, invalid: 10 });
@@ -147,7 +150,7 @@ test('a campaign that ended begins anew; one that was interrupted does so when t
   await fresh.perform(fakeExecutor(() => undefined));
 });
 
-test('more seeds and another cell leave what was done as it is', async () => {
+test('more seeds and another test leave what was done as it is', async () => {
   const store = newStore();
   const run = new CampaignRun(campaignOf('systems: [abd]\nseeds: 1..20'), store, false);
   await run.perform(
@@ -177,13 +180,13 @@ test.each([
   if (why === 'runs') expect(run.tally.total.runs).toBe(17);
 });
 
-test('a cell that is to fail ends at its first violation, and its seeds are tried in order', async () => {
+test('a test that is to fail ends at its first violation, and its seeds are tried in order', async () => {
   const text = `${TWO}seeds: 1..100\nstop: { cellFailures: 1 }\nexpect: bugs-found`;
   const run = new CampaignRun(campaignOf(text), newStore(), false);
   await run.perform(
     fakeExecutor((seed, chunk) => (hasBug(chunk) && Number(seed) >= 23 ? 'stale' : undefined)),
   );
-  const [right, wrong] = [...run.tally.cells.values()];
+  const [right, wrong] = [...run.tally.tests.values()];
   expect(right).toMatchObject({ runs: 100, valid: 100 });
   expect(wrong).toMatchObject({ runs: 23, invalid: 1 });
 });

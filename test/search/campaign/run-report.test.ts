@@ -8,7 +8,7 @@ import { reportsOf } from '../../../src/search/campaign/run-report.ts';
 import { StoreError } from '../../../src/store/store-error.ts';
 
 const crashed = (error: unknown) =>
-  reportsOf({ cell: 'c' }, [
+  reportsOf({ testId: 'c' }, [
     { state: 'crashed', seed: 1, error: describeError(error), blame: blameOf(error), run: undefined },
   ]);
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Cell } from '../../../src/core/spec/campaign/campaign.ts';
+import type { CampaignTest } from '../../../src/core/spec/campaign/campaign.ts';
 import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -8,15 +8,18 @@ import { Scheduler } from '../../../src/search/campaign/scheduler.ts';
 
 const resolved = resolveSpec({ system: 'abd', seed: 1 }, registry);
 
-/** A cell of a general campaign. Consecutive seeds have the focuses that the letters of `turns` name. */
-function cellWith(turns: string, fields: Partial<Cell> = {}): Cell {
-  const shareOf = (focus: string) => [...turns].filter((other) => other === focus).length / turns.length;
+/** A test of a general campaign. Consecutive seeds have the scenarios that the letters of `turns` name. */
+function testWith(turns: string, fields: Partial<CampaignTest> = {}): CampaignTest {
+  const shareOf = (scenario: string) =>
+    [...turns].filter((other) => other === scenario).length / turns.length;
   return {
     resolved,
     seeds: endless(0),
     draw: () => resolved as never,
-    focuses: new Map([...turns].map((focus) => [focus, { group: 'other', weight: shareOf(focus) }])),
-    focusOf: (seed) => turns[Number(seed) % turns.length]!,
+    scenarios: new Map(
+      [...turns].map((scenario) => [scenario, { group: 'other', weight: shareOf(scenario) }]),
+    ),
+    scenarioOf: (seed) => turns[Number(seed) % turns.length]!,
     ...fields,
   };
 }
@@ -28,18 +31,30 @@ interface Result {
 
 function finish(scheduler: Scheduler, chunk: Chunk, { took = 100, isRepeat = false }: Result = {}): void {
   for (const seed of chunk.seeds) {
-    const line = { cell: chunk.cell, seed, valid: !isRepeat, operations: 0, faults: 0, events: 0, nanos: 0 };
+    const line = {
+      testId: chunk.testId,
+      seed,
+      valid: !isRepeat,
+      operations: 0,
+      faults: 0,
+      events: 0,
+      nanos: 0,
+    };
     scheduler.record(line, took, isRepeat);
   }
   scheduler.release(chunk);
 }
 
-/** Makes runs one at a time. Returns their pairs, each as the name of the cell followed by the focus. */
-function pairsOf(cells: Record<string, Cell>, runs: number, resultOf: (pair: string) => Result = () => ({})) {
-  const scheduler = new Scheduler(new Map(Object.entries(cells)));
+/** Makes runs one at a time. Returns their pairs, each as the name of the test followed by the scenario. */
+function pairsOf(
+  tests: Record<string, CampaignTest>,
+  runs: number,
+  resultOf: (pair: string) => Result = () => ({}),
+) {
+  const scheduler = new Scheduler(new Map(Object.entries(tests)));
   return Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
-    const pair = chunk.cell + (cells[chunk.cell]!.focusOf?.(chunk.seeds[0]!) ?? '');
+    const pair = chunk.testId + (tests[chunk.testId]!.scenarioOf?.(chunk.seeds[0]!) ?? '');
     finish(scheduler, chunk, resultOf(pair));
     return pair;
   });
@@ -49,48 +64,48 @@ function pairsOf(cells: Record<string, Cell>, runs: number, resultOf: (pair: str
 const tens = (pairs: readonly string[], ...names: string[]) =>
   names.map((name) => Math.round(pairs.filter((pair) => pair === name).length / 10));
 
-test('each pair gets time in proportion to the weights of its cell and its focus', () => {
-  const cells = { A: cellWith('xxy', { weight: 2 }), B: cellWith('xxy') };
-  expect(tens(pairsOf(cells, 450), 'Ax', 'Ay', 'Bx', 'By')).toEqual([20, 10, 10, 5]);
-  const costly = pairsOf(cells, 300, (pair) => ({ took: pair === 'Ax' ? 400 : 100 }));
+test('each pair gets time in proportion to the weights of its test and its scenario', () => {
+  const tests = { A: testWith('xxy', { weight: 2 }), B: testWith('xxy') };
+  expect(tens(pairsOf(tests, 450), 'Ax', 'Ay', 'Bx', 'By')).toEqual([20, 10, 10, 5]);
+  const costly = pairsOf(tests, 300, (pair) => ({ took: pair === 'Ax' ? 400 : 100 }));
   expect(tens(costly, 'Ax', 'Ay', 'Bx', 'By')).toEqual([5, 10, 10, 5]);
 });
 
-test('the first runs cover every cell and every focus, although they cannot cover every pair', () => {
-  const cells = Object.fromEntries([...'ABCD'].map((name, i) => [name, cellWith('wxyz', { weight: 2 + i })]));
-  expect(new Set(pairsOf(cells, 4).join('')).size).toBe(8);
+test('the first runs cover every test and every scenario, although they cannot cover every pair', () => {
+  const tests = Object.fromEntries([...'ABCD'].map((name, i) => [name, testWith('wxyz', { weight: 2 + i })]));
+  expect(new Set(pairsOf(tests, 4).join('')).size).toBe(8);
 });
 
-test('a focus that was costly in one cell waits in the other cells too', () => {
-  const cells = { A: cellWith('xyz'), B: cellWith('xyz'), C: cellWith('xyz') };
-  const pairs = pairsOf(cells, 5, (pair) => ({ took: pair.endsWith('x') ? 1_000 : 100 }));
+test('a scenario that was costly in one test waits in the other tests too', () => {
+  const tests = { A: testWith('xyz'), B: testWith('xyz'), C: testWith('xyz') };
+  const pairs = pairsOf(tests, 5, (pair) => ({ took: pair.endsWith('x') ? 1_000 : 100 }));
   expect(pairs.filter((pair) => pair.endsWith('x'))).toEqual(['Ax']);
 });
 
 test('a test of a campaign file that only repeats findings gets a quarter of its share', () => {
-  const cell = { resolved, seeds: endless(1) };
-  const pairs = pairsOf({ A: cell, B: cell }, 100, (pair) => ({ isRepeat: pair === 'A' }));
+  const planned = { resolved, seeds: endless(1) };
+  const pairs = pairsOf({ A: planned, B: planned }, 100, (pair) => ({ isRepeat: pair === 'A' }));
   expect(tens(pairs, 'A', 'B')).toEqual([2, 8]);
 });
 
 test('a pair whose runs crash without a time does not starve the others', () => {
-  const pairs = pairsOf({ A: cellWith('xy') }, 100, (pair) => ({ took: pair === 'Ax' ? 0 : 100 }));
+  const pairs = pairsOf({ A: testWith('xy') }, 100, (pair) => ({ took: pair === 'Ax' ? 0 : 100 }));
   expect(tens(pairs, 'Ax', 'Ay')).toEqual([5, 5]);
 });
 
 test('the tests of a campaign file get equal numbers of runs, whatever a run costs', () => {
-  const cell = { resolved, seeds: endless(1) };
-  const pairs = pairsOf({ A: cell, B: cell }, 100, (pair) => ({ took: pair === 'A' ? 1_000 : 1 }));
+  const planned = { resolved, seeds: endless(1) };
+  const pairs = pairsOf({ A: planned, B: planned }, 100, (pair) => ({ took: pair === 'A' ? 1_000 : 1 }));
   expect(tens(pairs, 'A', 'B')).toEqual([5, 5]);
 });
 
 test('runs in progress count, so that parallel threads get different pairs', () => {
-  const scheduler = new Scheduler(new Map([['A', cellWith('xyz')]]));
+  const scheduler = new Scheduler(new Map([['A', testWith('xyz')]]));
   expect([1, 2, 3].flatMap(() => scheduler.next(1, 3)!.seeds)).toEqual([0, 1, 2]);
 });
 
 test('each seed of a fixed set runs once, also if its chunk was given back unfinished', () => {
-  const scheduler = new Scheduler(new Map([['A', cellWith('xxyz', { seeds: seedRange(2, 12) })]]));
+  const scheduler = new Scheduler(new Map([['A', testWith('xxyz', { seeds: seedRange(2, 12) })]]));
   scheduler.release(scheduler.next(1, 1)!);
   const seeds: number[] = [];
   for (let chunk = scheduler.next(1, 1); chunk !== undefined; chunk = scheduler.next(1, 1)) {
@@ -101,8 +116,8 @@ test('each seed of a fixed set runs once, also if its chunk was given back unfin
   expect(seeds.sort((a, b) => a - b)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
 });
 
-test('a cell uses snapshots only while most of its runs have passed', () => {
-  const scheduler = new Scheduler(new Map([['A', cellWith('x')]]));
+test('a test uses snapshots only while most of its runs have passed', () => {
+  const scheduler = new Scheduler(new Map([['A', testWith('x')]]));
   const skipped = [false, true, false, false].map((isRepeat) => {
     const chunk = scheduler.next(1, 1)!;
     finish(scheduler, chunk, { isRepeat });

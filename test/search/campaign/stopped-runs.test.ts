@@ -9,10 +9,10 @@ import { project } from '../../worlds/node/project.ts';
 
 test('a stopped run is listed, and is a failure if it has stalled for longer than runs of its test take', () => {
   const stopped = new StoppedRuns();
-  stopped.noteFinished({ line: { cell: 'a', valid: true }, took: 5_000 } as RunReport);
+  stopped.noteFinished({ line: { testId: 'a', valid: true }, took: 5_000 } as RunReport);
   const add = (seed: number, cpuTime: number, isOverdue = true) =>
     stopped.add(
-      { cell: 'a' } as Chunk,
+      { testId: 'a' } as Chunk,
       { state: 'stopped', seed, run: undefined, stall: { cpuTime, error: 'loops' } },
       isOverdue,
     );

@@ -71,11 +71,11 @@ async function campaignOn(
   const store = new Store(name ?? temporary(`store-${++names}`));
   store.prepare();
   const campaign = generalCampaign(await registryWith({ system }), { system, parameters: {}, seeds });
-  const cells = campaign.cells.map((cell) =>
-    strict ? { ...cell, resolved: withStrictMode(cell.resolved) } : cell,
+  const tests = campaign.tests.map((planned) =>
+    strict ? { ...planned, resolved: withStrictMode(planned.resolved) } : planned,
   );
   const run = new CampaignRun(
-    { ...campaign, cells, stop: { runs, time: Number.isFinite(seedCount(seeds)) ? undefined : 600e9 } },
+    { ...campaign, tests, stop: { runs, time: Number.isFinite(seedCount(seeds)) ? undefined : 600e9 } },
     store,
     true,
     known,
@@ -116,8 +116,8 @@ async function campaignOn(
     verdict: summary.slice(summary.search(/^[✓✗?] \w/m)).replaceAll('\n', ' '),
     probes: specs.filter(({ seed }) => seed === 'failover'),
     specs: specs.filter(({ seed }) => seed !== 'failover'),
-    failover: campaign.cells[0]!.failover!.measured,
-    untested: run.tally.coverage.gaps().map(({ card, label }) => card?.name ?? label),
+    failover: campaign.tests[0]!.failover!.measured,
+    untested: run.tally.coverage.gaps().map(({ fault, label }) => fault?.name ?? label),
   };
 }
 
@@ -156,6 +156,19 @@ test.each([1, 4])(
   },
 );
 
+test('the survey gives every workload failovers under a steady load, even one that hides losses', async () => {
+  const { specs, summary } = await campaignOn(fileStore().system, { runs: 14 });
+  const failovers = specs.filter(({ nemeses: [first] }) =>
+    ['leader', 'pause,isolate,kill'].includes(String(first?.parameters.kinds ?? first?.parameters.targets)),
+  );
+  expect(new Set(failovers.map((spec) => faultsOf(spec)[0]))).toEqual(
+    new Set(['pause master', 'churn master']),
+  );
+  expect(new Set(failovers.map(({ workload }) => workload))).toEqual(new Set(['set', 'register']));
+  for (const { rate, burst = 0 } of failovers) expect([rate >= 7, burst]).toEqual([true, 0]);
+  expect(summary).toMatch(/^cluster sizes: 8;/m);
+});
+
 test('a campaign that ends during its survey says what it has left out', async () => {
   const { summary, verdict, untested, exitCode } = await campaignOn(fileStore().system, { runs: 1 });
   expect(untested).toEqual(expect.arrayContaining(['pauses on etcd', 'lost minority on master', 'churn']));
@@ -164,7 +177,7 @@ test('a campaign that ends during its survey says what it has left out', async (
     /^ +power .*\nfaults +loss .*\nvolume +1 .*\nmaster +1 .*\nfiler +[01] .*\netcd +- /,
   );
   expect(summary).toMatch(
-    /incomplete search: not tested: .*pauses\son\s.*etcd.*the\sworkload\sregister\s\[untested\]/s,
+    /incomplete search: not tested: .*disk\serrors\son\s.*filer.*the\sworkload\sregister\s\[untested\]/s,
   );
   expect(verdict).toMatch(/^✓ no finding, but too short: it did not test \w.* --budget \d+[mh]$/);
   expect(exitCode).toBe(0);
@@ -225,13 +238,14 @@ test('a summary with a finding ends with that verdict, and still says that it wa
   expect(verdict).toMatch(/^✗ 1 finding\. Replay and fix it, .* also too short/);
 });
 
-test('a fault that had no effect is dealt again, and then counts as untested', async () => {
+test('a fault that had no effect is tried again, and then counts as untested', async () => {
   const result = ({ spec }: Chunk) => {
     const { 'hit:power loss:volume': _, ...struck } = hitsOf(spec);
     return { struck };
   };
   const { specs, untested, summary, verdict } = await campaignOn(fileStore().system, { runs: 14, result });
-  expect([0, 2].map((i) => faultsOf(specs[i]!)[0])).toEqual(Array(2).fill('lose-unsynced volume'));
+  const swarms = specs.filter(({ nemeses }) => nemeses.length > 3).slice(0, 2);
+  expect(swarms.map((spec) => faultsOf(spec)[0])).toEqual(Array(2).fill('lose-unsynced volume'));
   expect(untested).toEqual(['power losses on volume']);
   expect(summary).toMatch(/^volume +0 .*not tested: power losses on volume \[untested\]/ms);
   // More time would not close this gap.

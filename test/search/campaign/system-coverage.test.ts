@@ -13,13 +13,13 @@ import { registry } from '../../../src/run/registry.ts';
 import { Tally } from '../../../src/search/campaign/tally.ts';
 
 const { spec } = resolveSpec({ system: 'etcd', seed: 1 }, registry);
-const specs = new Map([['cell', spec]]);
+const specs = new Map([['testId', spec]]);
 const UNUSED = { leaderChanges: 0, kills: 2, membershipChanges: 0, 'maintenance:compact': 0 };
 
 function tallyOf(isGeneral: boolean, ...runs: (FaultCounts | undefined)[]): Tally {
   const tally = new Tally(specs, isGeneral);
   for (const [seed, struck] of runs.entries())
-    tally.add({ cell: 'cell', seed, valid: true, operations: 0, faults: 0, events: 0, nanos: 0, struck });
+    tally.add({ testId: 'testId', seed, valid: true, operations: 0, faults: 0, events: 0, nanos: 0, struck });
   return tally;
 }
 

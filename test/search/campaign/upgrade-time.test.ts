@@ -44,7 +44,7 @@ async function campaignWith(isComplete: boolean) {
       return [{ line: { ...line, ...(isUpgrade && evidence) }, took }];
     },
   });
-  const gaps = [...run.tally.cells.values()].flatMap(({ blindSpots }) => blindSpots.uncovered);
+  const gaps = [...run.tally.tests.values()].flatMap(({ blindSpots }) => blindSpots.uncovered);
   return { upgrades, others: [...others], gaps };
 }
 

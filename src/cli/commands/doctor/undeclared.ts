@@ -16,7 +16,7 @@ import {
   largestGroupOf,
   type Subject,
   showsLosses,
-} from '../../../search/campaign/general/cluster.ts';
+} from '../../../search/campaign/general/subject.ts';
 
 /** A declaration that a server module lacks, and what the general campaign would test with it. */
 export interface Undeclared {
@@ -33,13 +33,13 @@ interface Capability {
 }
 
 const isReplicated = ({ deployment }: Subject) => isCluster(largestGroupOf(deployment, deployment.nodes.max));
-const hasEqualNodes = ({ cell }: Subject) => !hasRoles(cell.topology);
-const hasQuorums = (subject: Subject) => isReplicated(subject) && !isWeaklyConsistent(subject.cell);
+const hasEqualNodes = ({ test }: Subject) => !hasRoles(test.topology);
+const hasQuorums = (subject: Subject) => isReplicated(subject) && !isWeaklyConsistent(subject.test);
 const hasEntries = (field: object = {}) => Object.keys(field).length > 0;
 
 /** With roles, the size belongs to a role. The suggestion names the role that most likely has a quorum. */
 function maxNodes(max: number): (subject: Subject) => string {
-  return ({ cell: { topology } }) => {
+  return ({ test: { topology } }) => {
     if (!hasRoles(topology)) return `nodes.max: ${max}`;
     const { role, nodes } = testedGroupsIn(topology).toSorted(
       (a, b) =>
@@ -56,23 +56,23 @@ const CAPABILITIES: readonly Capability[] = [
   {
     declare: "worlds: ['virtual']",
     tests: 'anything: the campaign runs only in virtual time',
-    isDeclared: ({ cell }) => worldsOf(cell.system).includes('virtual'),
+    isDeclared: ({ test }) => worldsOf(test.system).includes('virtual'),
   },
   { declare: maxNodes(3), tests: 'replication and failover', isDeclared: isReplicated },
   {
     declare: "assumes.network: 'fair-loss'",
     tests: 'partitions and lost messages',
-    isDeclared: ({ cell }) => cell.spec.model.network !== 'reliable',
+    isDeclared: ({ test }) => test.spec.model.network !== 'reliable',
   },
   {
     declare: "assumes.nodes: 'crash-recovery'",
     tests: 'restarts after kills and power losses',
-    isDeclared: ({ cell }) => cell.spec.model.nodes !== 'crash-stop',
+    isDeclared: ({ test }) => test.spec.model.nodes !== 'crash-stop',
   },
   {
     declare: "assumes.timing: 'asynchronous'",
     tests: 'unbounded delays and clock skew',
-    isDeclared: ({ cell }) => cell.spec.model.timing === 'asynchronous',
+    isDeclared: ({ test }) => test.spec.model.timing === 'asynchronous',
   },
   {
     declare: 'serves.set',
@@ -82,14 +82,14 @@ const CAPABILITIES: readonly Capability[] = [
   {
     declare: "safety: ['eventual']",
     tests: 'that the replicas converge',
-    suits: (subject) => isReplicated(subject) && isWeaklyConsistent(subject.cell),
-    isDeclared: ({ cell }) => claimsConvergence(cell.workloadOptions),
+    suits: (subject) => isReplicated(subject) && isWeaklyConsistent(subject.test),
+    isDeclared: ({ test }) => claimsConvergence(test.workloadOptions),
   },
   {
     declare: `safety: ['${ACROSS_NODES}']`,
     tests: 'session tokens, with clients that change nodes',
-    suits: (subject) => isReplicated(subject) && claimsSessions(subject.cell.workloadOptions),
-    isDeclared: ({ cell }) => cell.workloadOptions.guarantees.includes(ACROSS_NODES),
+    suits: (subject) => isReplicated(subject) && claimsSessions(subject.test.workloadOptions),
+    isDeclared: ({ test }) => test.workloadOptions.guarantees.includes(ACROSS_NODES),
   },
   {
     declare: 'leads',
@@ -107,19 +107,19 @@ const CAPABILITIES: readonly Capability[] = [
     declare: 'members',
     tests: 'removing and adding nodes during faults',
     suits: isReplicated,
-    isDeclared: ({ cell }) => cell.memberRules !== undefined,
+    isDeclared: ({ test }) => test.memberRules !== undefined,
   },
   {
     declare: "liveness: ['majority-progress']",
     tests: 'progress while a minority stays down',
     suits: (subject) => isReplicated(subject) && hasEqualNodes(subject),
-    isDeclared: ({ cell }) => cell.liveness.some(({ property }) => property === 'majority-progress'),
+    isDeclared: ({ test }) => test.liveness.some(({ property }) => property === 'majority-progress'),
   },
   {
     declare: 'tolerates',
     tests: 'progress while some nodes of a role stay down',
     suits: (subject) => !hasEqualNodes(subject),
-    isDeclared: ({ cell }) => cell.topology.some(({ tolerates }) => tolerates > 0),
+    isDeclared: ({ test }) => test.topology.some(({ tolerates }) => tolerates > 0),
   },
   {
     declare: maxNodes(5),
@@ -130,7 +130,7 @@ const CAPABILITIES: readonly Capability[] = [
   {
     declare: 'tunables',
     tests: 'rare code paths, with settings such as a small snapshot interval',
-    isDeclared: ({ cell }) => hasEntries(cell.system.tunables),
+    isDeclared: ({ test }) => hasEntries(test.system.tunables),
   },
   {
     declare: 'maintenance',
@@ -146,13 +146,13 @@ const CAPABILITIES: readonly Capability[] = [
     declare: 'checksummedFiles',
     tests: 'corrupt files on a minority of the nodes',
     suits: isReplicated,
-    isDeclared: ({ cell }) => cell.system.checksummedFiles !== undefined,
+    isDeclared: ({ test }) => test.system.checksummedFiles !== undefined,
   },
   {
     declare: 'api, serves.compare',
     tests: 'the whole API, by comparing replicas and restarts',
     suits: hasEqualNodes,
-    isDeclared: ({ cell }) => cell.spec.workload === 'compare',
+    isDeclared: ({ test }) => test.spec.workload === 'compare',
   },
 ];
 
@@ -170,7 +170,7 @@ export async function undeclaredIn(module: string): Promise<Undeclared[] | undef
 
 /** The default topology of a module, if it declares roles. */
 export async function topologyIn(module: string): Promise<Topology | undefined> {
-  return (await subjectsOf(module)).map(({ cell }) => cell.topology).find(hasRoles);
+  return (await subjectsOf(module)).map(({ test }) => test.topology).find(hasRoles);
 }
 
 async function subjectsOf(module: string): Promise<Subject[]> {
@@ -181,8 +181,8 @@ async function subjectsOf(module: string): Promise<Subject[]> {
     Object.keys(system.serves).flatMap((workload) => {
       try {
         const input = { system: module, workload, systemParameters, world, nemeses: [], seed: 1 } as const;
-        const cell = resolveSpec(input, registry);
-        return cell.servers ? [deployed(cell)] : [];
+        const test = resolveSpec(input, registry);
+        return test.servers ? [deployed(test)] : [];
       } catch (error) {
         // A variant may lack a workload, and a module may need parameters that only a test supplies.
         if (error instanceof UsageError) return [];

@@ -1,5 +1,6 @@
 import { sanitizeName } from '../../../report/layout.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
+import { storedFinding } from '../../../search/campaign/stored-names.ts';
 import type { Finding } from '../../../search/findings/finding.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -23,7 +24,7 @@ export function listFindings(
     const { record, tally } = new WatchedCampaign(store.folder, campaign).poll();
     const findings = tally.findings.all;
     if (json) {
-      for (const failure of findings) terminal.out(jsonOutput({ campaign, failure }));
+      for (const failure of findings) terminal.out(jsonOutput({ campaign, failure: storedFinding(failure) }));
       continue;
     }
     const pointersOf = ({ smallest: run, fastest }: Finding) => [

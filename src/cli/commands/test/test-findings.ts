@@ -55,7 +55,7 @@ export class TestFindings {
 
   /** Adds the runs of a test that have a verdict. */
   async add({ resolved, results }: Tested, store: Store): Promise<void> {
-    const cell = `${this.subjects.size} ${resolved.spec.workload}`;
+    const testId = `${this.subjects.size} ${resolved.spec.workload}`;
     this.subjects.add(subjectOf(resolved)).add(systemOf(resolved.spec));
     this.hasUnstarted ||= resolved.kind === 'system' && results.length > 0 && results.every(failsAtOnce);
     const verdicts = withFurther(results).flatMap((one) => (one.state === 'judged' ? one.outcome.valid : []));
@@ -63,7 +63,7 @@ export class TestFindings {
     for (const [trial, result] of withFurther(results).entries()) {
       if (result.state !== 'judged' || result.outcome.valid === true) continue;
       const { outcome, run } = result;
-      const line = { ...reportsOf({ cell, trial }, [{ ...result, further: [] }])[0]!.line, run };
+      const line = { ...reportsOf({ testId, trial }, [{ ...result, further: [] }])[0]!.line, run };
       const history =
         outcome.valid === false && run !== undefined && (await openRun(store.folderOf(run)).history());
       const exact = history ? causesOf(resolved, outcome, history) : [];

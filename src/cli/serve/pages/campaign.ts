@@ -5,7 +5,7 @@ import { blindSpotText, guaranteeLines } from '../../../report/blind-spots.ts';
 import { type Markup, markup } from '../../../report/html/markup.ts';
 import { cut, sanitizeName } from '../../../report/layout.ts';
 import { describeFaultCounts } from '../../../run/perform/fault-counts.ts';
-import type { CellCounts } from '../../../search/campaign/tally.ts';
+import type { TestCounts } from '../../../search/campaign/tally.ts';
 import type { SiteCoverage } from '../../../search/explore/site-tables.ts';
 import type { Finding } from '../../../search/findings/finding.ts';
 import { detailLines } from '../../reports/campaign-details.ts';
@@ -78,7 +78,7 @@ export function campaignPage(store: string, state: CampaignState): string {
       markup`<section><h2>Coverage</h2>${tables.map((text) => markup`<pre>${text}</pre>`)}${coverage.map((line) => markup`<p>${line}</p>`)}</section>`,
     markup`<section><h2>Tests</h2><table>
 <thead><tr><th></th><th>system</th><th>workload</th><th>nemeses</th><th>runs</th><th>found</th></tr></thead>
-<tbody>${[...specs].map(([id, spec]) => testLine(spec, tally.cells.get(id)!, record))}</tbody></table></section>`,
+<tbody>${[...specs].map(([id, spec]) => testLine(spec, tally.tests.get(id)!, record))}</tbody></table></section>`,
   );
 }
 
@@ -92,7 +92,7 @@ function findingLine(finding: Finding): Markup {
 <td>${run === undefined ? `seed ${fastest.seed}` : markup`<a href="../runs/${encodeURIComponent(run)}">${run}</a>`}</td></tr>`;
 }
 
-function testLine(spec: TestSpec, counts: CellCounts, record: CampaignState['record']): Markup {
+function testLine(spec: TestSpec, counts: TestCounts, record: CampaignState['record']): Markup {
   const { runs, kinds } = counts;
   const isExpected = asExpected(spec, counts, record);
   const found = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, times]) => `${grouped(times)} ${kind}`);

@@ -1,5 +1,5 @@
 // Reads a campaign file: YAML that describes a matrix of systems × workloads × nemeses (fault injectors) × consistency
-// models. The matrix expands into cells. A cell is one test's settings (its spec) plus the seeds with which to run it.
+// models. The matrix expands into tests. A test is a spec with the seeds with which to run it.
 
 import { basename } from 'node:path';
 import { UsageError } from '../../errors/usage-error.ts';
@@ -16,15 +16,15 @@ import { type ResolvedSpec, resolveSpec } from '../resolve.ts';
 import type { SpecInput } from '../schema.ts';
 import { SpecErrors } from '../spec-errors.ts';
 import { canBeExplored, isUnderSwarm, type TestSpec } from '../test-spec.ts';
-import type { Campaign, Cell } from './campaign.ts';
+import type { Campaign, CampaignTest } from './campaign.ts';
 import {
   type CampaignInput,
   campaignSchema,
   functionTestSettings,
   sharedSettings,
 } from './campaign-schema.ts';
-import { type CellPattern, fits, rejectUselessPatterns } from './cell-pattern.ts';
 import { seedCount } from './seed-plan.ts';
+import { fits, rejectUselessPatterns, type TestPattern } from './test-pattern.ts';
 
 /** Maximum number of tests in a campaign. */
 const MAX_TESTS = 10_000;
@@ -70,7 +70,7 @@ export function readCampaign(
 
 /** Builds the campaign from the parsed file. `locate` turns a path in the YAML data into `file:line:column`. */
 function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registry: TestRegistry): Campaign {
-  const usedPatterns = new Set<CellPattern>();
+  const usedPatterns = new Set<TestPattern>();
   const isKept = (test: Parameters<typeof fits>[0]) => {
     const patterns = data.exclude.filter((pattern) =>
       fits(test, pattern, registry.systems[test.system]?.assumes),
@@ -85,23 +85,23 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
     registry,
     locate,
   );
-  const cells = deduplicate(specs.filter(({ spec }) => isKept(spec)));
+  const tests = deduplicate(specs.filter(({ spec }) => isKept(spec)));
   rejectUselessPatterns(data.exclude, usedPatterns, registry, locate);
-  if (cells.length === 0)
+  if (tests.length === 0)
     throw new UsageError(`${file}: the campaign has no tests; add systems, or remove exclusions`);
-  if (data.explore && !cells.some(({ spec }) => canBeExplored(spec)))
+  if (data.explore && !tests.some(({ spec }) => canBeExplored(spec)))
     throw new UsageError(
       `${locate(['explore'])}: explore: needs a test that runs in virtual time and has no script, but this campaign has none`,
     );
-  const { cellFailures, ...stop } = data.stop;
+  const { cellFailures: maxFailures, ...stop } = data.stop;
   return {
     name: data.name ?? nameOf(file),
-    cells: cells.map(
-      (resolved): Cell => ({
+    tests: tests.map(
+      (resolved): CampaignTest => ({
         resolved,
         seeds: data.seeds,
         explored: isExplored(resolved.spec, data),
-        cellFailures,
+        maxFailures,
       }),
     ),
     stop: { ...stop, time: earlier(stop.time, data.seeds.until) },

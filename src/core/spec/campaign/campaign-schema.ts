@@ -86,7 +86,7 @@ const stop = z.preprocess(
   settings({
     failures: count('failing runs', UNLIMITED).optional(),
     distinct: count('findings', UNLIMITED).optional(),
-    cellFailures: count('failing runs of a cell', UNLIMITED).optional(),
+    cellFailures: count('failing runs of a test', UNLIMITED).optional(),
     runs: count('runs', UNLIMITED).optional(),
     time: duration.optional(),
   }),
@@ -94,7 +94,7 @@ const stop = z.preprocess(
 
 const model = specSchema.shape.model.unwrap();
 
-/** An `exclude` pattern. A cell is excluded if it matches every field that is given. */
+/** An `exclude` pattern. A test is excluded if it matches every field that is given. */
 const pattern = settings({
   system: z.string().optional(),
   bug: z.string().optional(),
@@ -106,7 +106,7 @@ const pattern = settings({
 const {
   seed: _seed,
   anomalies: _anomalies,
-  ...cellFields
+  ...testFields
 } = { ...specSchema.shape, system: z.string('names no system') };
 
 type CampaignWide = {
@@ -154,7 +154,7 @@ export const campaignSchema = settings({
   ...campaignWideFields,
   /** Whether a guided search steers the runs in virtual time. Default: only for swarm tests with endless seeds. */
   explore: z.boolean().optional(),
-  include: z.array(settings(cellFields)).readonly().default([]),
+  include: z.array(settings(testFields)).readonly().default([]),
   exclude: z.array(pattern).readonly().default([]),
   stop: stop.default({}),
   expect: z.enum(['valid', 'bugs-found'], 'expected valid or bugs-found').default('valid'),

@@ -12,7 +12,7 @@ import { numberIn, parametersIn, reasonsIn, seedIn } from './typed-text.ts';
 const duration = (parts: SchemaParts) => parts.duration;
 
 /**
- * All settings, in the order in which specs store them. The order matters, since cell IDs are hashes of specs. A dotted name
+ * All settings, in the order in which specs store them. The order matters, since test IDs are hashes of specs. A dotted name
  * such as `model.timing` is nested. Specs omit a setting that has its default value, so that older releases can read them;
  * `beyondModel` and `failFast` predate this rule.
  */

@@ -38,7 +38,6 @@ const PRIORS: Readonly<Record<IngredientType, number>> = {
   option: 1 / 4,
   workload: 1 / 4,
   fault: 1 / 4,
-  family: 1 / 16,
 };
 
 /** Multiplies the prior odds of an ingredient that a reduction could not remove. */

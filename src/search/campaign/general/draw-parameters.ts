@@ -13,7 +13,7 @@ export interface TunableOptions {
   readonly avoided?: Avoided;
 }
 
-/** The parameters of the cell, with values for the tunables that they do not set yet. */
+/** The parameters of the test, with values for the tunables that they do not set yet. */
 export function drawParameters(
   { system, spec }: SystemTest,
   { given, keepsDefaults, avoided }: TunableOptions,

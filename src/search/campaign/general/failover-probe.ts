@@ -6,9 +6,16 @@ import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { type RandomStream, randomOf } from '../../../core/world/random.ts';
 import type { NodeGroup } from '../../../core/world/topology.ts';
-import type { Pace } from './aim-at-roles.ts';
-import { isWeaklyConsistent, mayHaveLeader, SMALLEST_CLUSTER, type Subject, slownessOf } from './cluster.ts';
 import { drawParameters } from './draw-parameters.ts';
+import type { FaultSetting } from './fault-setting.ts';
+import {
+  isCluster,
+  isWeaklyConsistent,
+  mayHaveLeader,
+  orRejection,
+  type Subject,
+  slownessOf,
+} from './subject.ts';
 
 const SEED = 'failover';
 
@@ -54,14 +61,14 @@ export class FailoverProbe implements Failover {
 
   /** The time of a role with a leader. Other roles recover by themselves, unless the system depends on them for its own leader. */
   timeOf(role: string): Nanos {
-    const isSlow = this.subject.cell.topology.some(
+    const isSlow = this.subject.test.topology.some(
       (group) => group.role === role && (group.mayHaveLeader || group.isDependency),
     );
     return this.byRole.get(role) ?? (isSlow ? this.time : this.estimate);
   }
 
   /** Draws the role whose failover time scales a run. The longest time suits every role, so half of the runs use it. */
-  drawPace(random: RandomStream): Pace & { readonly failover: Nanos } {
+  drawPace(random: RandomStream): Pick<FaultSetting, 'failover' | 'pacedRoles'> {
     const faster = [...this.byRole].filter(([, time]) => time < this.time);
     if (faster.length === 0 || random.chance(1 / 2)) return { failover: this.time };
     const [, failover] = random.pick(faster);
@@ -74,7 +81,7 @@ export class FailoverProbe implements Failover {
 
   private async probe(perform: Parameters<Failover['measure']>[0]): Promise<void> {
     if (!mayHaveLeader(this.subject)) return;
-    const groups = this.subject.cell.topology.filter(
+    const groups = this.subject.test.topology.filter(
       (group) => group.role === undefined || (group.mayHaveLeader && group.nodes.length > 1),
     );
     // One group stands for its role.
@@ -101,9 +108,9 @@ export class FailoverProbe implements Failover {
 
   /** Returns undefined if the system rules out this test, for example by its model. */
   private specFor(seconds: number, group: NodeGroup): TestSpec | undefined {
-    const { cell, deployment } = this.subject;
-    const { system, workload, settle } = cell.spec;
-    const nodes = Math.max(SMALLEST_CLUSTER, deployment.nodes.min);
+    const { test, deployment, sizes } = this.subject;
+    const { system, workload, settle } = test.spec;
+    const nodes = sizes.find(isCluster)!;
     const [target, pauses] =
       deployment.leads === undefined
         ? ['each', (group.role ? group.nodes.length : nodes) + 1]
@@ -112,7 +119,7 @@ export class FailoverProbe implements Failover {
     const input = {
       system,
       workload,
-      systemParameters: drawParameters(cell, { given: this.given, keepsDefaults: false }, randomOf(SEED)),
+      systemParameters: drawParameters(test, { given: this.given, keepsDefaults: false }, randomOf(SEED)),
       nemeses: [
         {
           name: 'pause',
@@ -128,28 +135,24 @@ export class FailoverProbe implements Failover {
       concurrency: 4 * nodes,
       rate: Math.ceil((OPERATIONS * pauses) / SAMPLES / timeLimit),
       timeLimit: timeLimit * SECOND,
-      timeout: Math.min(cell.spec.timeout, this.estimate),
-      settle: isWeaklyConsistent(cell) || deployment.defaults?.settle !== undefined ? settle : 0,
+      timeout: Math.min(test.spec.timeout, this.estimate),
+      settle: isWeaklyConsistent(test) || deployment.defaults?.settle !== undefined ? settle : 0,
       failover: this.estimate,
       fewSuccesses: true,
       world: 'virtual',
       seed: SEED,
     } as const;
-    try {
-      return resolveSpec(input, this.registry).spec;
-    } catch (error) {
-      if (error instanceof UsageError) return undefined;
-      throw error;
-    }
+    const probe = orRejection(() => resolveSpec(input, this.registry));
+    return probe instanceof UsageError ? undefined : probe.spec;
   }
 }
 
-function pausesFor({ cell, deployment }: Subject): readonly number[] {
+function pausesFor({ test, deployment }: Subject): readonly number[] {
   const isBlind = deployment.leads === undefined;
   // The longest pause is too expensive to try on every node.
   const pauses = isBlind ? PAUSES.slice(0, -1) : PAUSES;
   const settle = Math.ceil((deployment.defaults?.settle ?? 0) / SECOND);
   // A server that needs this long to settle may have a lease that outlasts the usual pauses.
   if (!isBlind && settle > 2 * pauses.at(-1)!) return [settle];
-  return slownessOf(deployment) > 1 || cell.system.slowStart ? pauses.slice(-1) : pauses;
+  return slownessOf(deployment) > 1 || test.system.slowStart ? pauses.slice(-1) : pauses;
 }

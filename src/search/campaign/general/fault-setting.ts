@@ -1,6 +1,8 @@
 import { nemeses } from '../../../../nemeses/registry.ts';
 import { drawSwarm } from '../../../../nemeses/swarm-draw.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Avoided } from '../../../core/spec/campaign/campaign.ts';
+import { readNemesisParameters } from '../../../core/spec/nemesis-parameters.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import {
   type PlainParameters,
@@ -9,15 +11,14 @@ import {
 } from '../../../core/spec/plain-parameters.ts';
 import { logScale } from '../../../core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
-import type { RandomStream } from '../../../core/world/random.ts';
+import { type RandomStream, randomOf } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
-import { aimedAtRoles, type Pace } from './aim-at-roles.ts';
-import type { Subject } from './cluster.ts';
-import { largestGroupOf } from './cluster.ts';
+import { type NodeGroup, nodesIn, rolesIn, type Topology, topologyOf } from '../../../core/world/topology.ts';
 import { nemesisIngredients } from './ingredients.ts';
+import { largestGroupOf, orRejection, type Subject } from './subject.ts';
 
 /** The facts about a run that its nemeses depend on. */
-export interface FaultSetting extends Subject, Pace {
+export interface FaultSetting extends Subject {
   readonly random: RandomStream;
   readonly timeLimit: Nanos;
   readonly nodes: number;
@@ -25,21 +26,21 @@ export interface FaultSetting extends Subject, Pace {
   /** The factor by which this system's faults must last longer than usual. */
   readonly slowness: number;
   readonly failover: Nanos;
-  /** The failover time by which the faults of a role are scaled. */
-  failoverOf(role: string | undefined): Nanos;
-  /** The time between two episodes. Default: see `intervalIn`. */
+  /** The roles that a nemesis may aim at: that of its fault, or those that fail over within its faults. Default: all. */
+  readonly pacedRoles?: readonly string[] | undefined;
+  /** The time between two episodes of a fault type. Default: see `intervalIn`. */
   readonly interval?: Nanos;
   /** Whether a nemesis should use all its kinds and targets, as in a survey, instead of a random subset. */
   readonly isBroad?: boolean;
   /** How long the clients may be idle, in addition to `timeLimit`. */
   readonly idle: Nanos;
-  /** Counts the seeds that have the run's focus. */
+  /** Selects among alternatives: see `inTurn`. */
   readonly turn: number;
   readonly avoided: Avoided;
 }
 
-/** Draws some of the nemeses of a run. Returns none if the setting rules them out. */
-export type NemesisDraw = (setting: FaultSetting) => NemesisSpec[];
+/** Draws some of the nemeses of a run. Returns none if the run rules them out. */
+export type NemesisDraw = (run: FaultSetting) => NemesisSpec[];
 
 /** The times of the faults that do not depend on a failover, in ms. */
 const TIMES = {
@@ -54,20 +55,23 @@ const TIMES = {
   longest: 8_000,
 };
 
+/** These nemeses search for bugs inside their targets, so they spare dependencies. */
+const INVASIVE = ['disk', 'sites', 'churn', 'lag', 'clock'];
+
 /** Like `withinModel`, aimed at the system's roles. */
-export function permitted(name: string, setting: FaultSetting, parameters: PlainParameters): NemesisSpec[] {
-  return withinModel(name, setting, parameters).flatMap((spec) => aimedAtRoles(spec, setting));
+export function permitted(name: string, run: FaultSetting, parameters: PlainParameters): NemesisSpec[] {
+  return withinModel(name, run, parameters).flatMap((spec) => aimedAtRoles(spec, run));
 }
 
 /** A nemesis without the `kinds` that exceed the model or are avoided. Every nemesis of a run passes this filter. */
-export function withinModel(name: string, setting: FaultSetting, parameters: PlainParameters): NemesisSpec[] {
+export function withinModel(name: string, run: FaultSetting, parameters: PlainParameters): NemesisSpec[] {
   const nemesis = nemeses[name]!;
   const isPermitted = ({ on: _, ...plain }: PlainParameters) => {
     const values = readPlainParameters(nemesis.parameters, plain, name);
     return (
-      beyond(setting.model, nemesis.permits(values)).length === 0 &&
-      !nemesisIngredients({ nemesis, parameters: values }, setting.cell.operations).some((used) =>
-        setting.avoided.has(used),
+      beyond(run.model, nemesis.permits(values)).length === 0 &&
+      !nemesisIngredients({ nemesis, parameters: values }, run.test.operations).some((used) =>
+        run.avoided.has(used),
       )
     );
   };
@@ -77,9 +81,9 @@ export function withinModel(name: string, setting: FaultSetting, parameters: Pla
 }
 
 /** A permitted nemesis with the random parameters of a swarm, and these changes. */
-export function varied(name: string, setting: FaultSetting, changes: PlainParameters): NemesisSpec[] {
-  const { random, nodes, model } = setting;
-  const mayFail = largestGroupOf(setting.deployment, nodes);
+export function varied(name: string, run: FaultSetting, changes: PlainParameters): NemesisSpec[] {
+  const { random, nodes, model } = run;
+  const mayFail = largestGroupOf(run.deployment, nodes);
   const swarm = {
     random: random.fork('swarm'),
     nodes: Math.max(mayFail, Math.min(2, nodes)),
@@ -90,18 +94,18 @@ export function varied(name: string, setting: FaultSetting, changes: PlainParame
   };
   return drawSwarm([name], swarm).members.flatMap(({ nemesis, parameters }) => {
     const lists = Object.entries(nemesis.parameters).flatMap(([key, declared]) =>
-      setting.isBroad && declared.type === 'choices' ? [[key, declared.default]] : [],
+      run.isBroad && declared.type === 'choices' ? [[key, declared.default]] : [],
     );
     const drawn = plainParameters(nemesis.parameters, { ...parameters, ...Object.fromEntries(lists) });
-    return permitted(name, setting, { ...drawn, ...changes });
+    return permitted(name, run, { ...drawn, ...changes });
   });
 }
 
 /** Successive runs take turns among the draws that are possible, so that a short campaign tries all of them. */
 export function inTurn(...draws: readonly NemesisDraw[]): NemesisDraw {
-  return (setting) => {
-    const possible = draws.map((draw) => draw(setting)).filter(({ length }) => length > 0);
-    return possible[setting.turn % possible.length] ?? [];
+  return (run) => {
+    const possible = draws.map((draw) => draw(run)).filter(({ length }) => length > 0);
+    return possible[run.turn % possible.length] ?? [];
   };
 }
 
@@ -115,11 +119,59 @@ export function failovers({ random, failover }: FaultSetting, from: number, to =
   return milliseconds(logScale(random, from * failover, to * failover));
 }
 
-/** The interval of a card. In an aimed run it has only a few episodes, so that the system still works for most of the time. */
+/** The interval of a fault type. Beside a scenario's own faults it has only a few episodes, so that the system still works for most of the time. */
 export function intervalIn({ random, timeLimit, interval }: FaultSetting): string {
   return milliseconds(interval ?? logScale(random, timeLimit / 4, timeLimit / 2));
 }
 
 export function milliseconds(duration: Nanos): string {
   return `${Math.round(duration / MILLISECOND)}ms`;
+}
+
+export function isPacedFor({ role }: NodeGroup, { pacedRoles }: FaultSetting): boolean {
+  return pacedRoles?.includes(role!) ?? true;
+}
+
+/** Aims a nemesis at one group or at all suitable roles. Returns nothing if no group suits it. A system without roles uses no random numbers. */
+function aimedAtRoles(spec: NemesisSpec, run: FaultSetting): NemesisSpec[] {
+  const { deployment, nodes, random } = run;
+  const { name, parameters } = spec;
+  if (deployment.roles === undefined) return [spec];
+  // These faults hit the whole cluster, or the nodes with clients.
+  if (
+    String(parameters.between) === 'clients' ||
+    (String(parameters.targets) === 'all' && random.chance(1 / 2))
+  )
+    return [spec];
+  const topology = topologyOf(deployment.roles, nodes);
+  const aimedAt = (hosts: string): NemesisSpec => ({ name, parameters: { ...parameters, hosts } });
+  const groups = topology.filter(
+    (group) =>
+      isPacedFor(group, run) &&
+      !(group.isDependency && INVASIVE.includes(name)) &&
+      isPossible(aimedAt(group.name), topology, run),
+  );
+  if (groups.length === 0) return [];
+  return [aimedAt(random.chance(1 / 2) ? random.pick(groups).name : rolesIn(groups).join('+'))];
+}
+
+function isPossible({ name, parameters }: NemesisSpec, topology: Topology, { test }: Subject): boolean {
+  const [nemesis, nodes] = [nemeses[name]!, nodesIn(topology)];
+  const generator = orRejection(() =>
+    nemesis.generator({
+      nodes,
+      topology,
+      mayFail: nodes,
+      mayLie: [],
+      clients: true,
+      operations: test.operations,
+      maintenanceRules: test.maintenanceRules,
+      memberRules: test.memberRules,
+      model: test.spec.model,
+      parameters: readNemesisParameters(nemesis, parameters),
+      random: randomOf(name),
+      primaries: () => [],
+    }),
+  );
+  return !(generator instanceof UsageError);
 }

@@ -1,52 +1,52 @@
 import type { BlindSpotName } from '../../../../checkers/glossary/blind-spots.ts';
-import type { Cell } from '../../../core/spec/campaign/campaign.ts';
+import type { CampaignTest } from '../../../core/spec/campaign/campaign.ts';
 import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import { type Card, cardNamed } from './deck.ts';
+import { faultNamed, type PlannedFault } from './planned-faults.ts';
 import { surveyedIn } from './survey.ts';
 
 /** All that a general campaign could draw. Plain JSON data. */
 export interface Plan {
-  /** The cards and the aimed focuses of the survey. */
-  readonly cards: readonly string[];
+  /** The fault types on each role, and the scenarios of the survey. */
+  readonly faults: readonly string[];
   readonly pairs: readonly string[];
 }
 
-/** A part of the survey that no run has tested: a card, or a workload. */
+/** A part of the survey that no run has tested: a fault, or a workload. */
 export interface Gap {
   /** The name of its blind spot, such as `untested:power-losses/volume`. */
   readonly name: BlindSpotName;
   /** The fault without its role, or the workload with its variant. */
   readonly label: string;
-  readonly card?: Card;
-  /** Whether no role has had this family of faults. */
+  readonly fault?: PlannedFault;
+  /** Whether no role has had this fault type. */
   readonly isForAllRoles?: boolean;
 }
 
-export function planOf(cells: readonly Cell[]): Plan {
+export function planOf(tests: readonly CampaignTest[]): Plan {
   return {
-    cards: [...new Set([...cells.flatMap(({ cards = [] }) => cards), ...surveyedIn(cells)])],
-    pairs: [...new Set(cells.flatMap(({ pairs = [] }) => pairs))],
+    faults: [...new Set([...tests.flatMap(({ faults = [] }) => faults), ...surveyedIn(tests)])],
+    pairs: [...new Set(tests.flatMap(({ pairs = [] }) => pairs))],
   };
 }
 
-export function faultGaps(untested: readonly Card[], plan: Plan): Gap[] {
-  const countOf = (cards: readonly Card[], { family }: Card) =>
-    cards.filter((other) => other.family === family).length;
-  const planned = plan.cards.map(cardNamed);
-  return untested.map((card) => ({
-    ...faultGap(card),
-    isForAllRoles: countOf(untested, card) === countOf(planned, card),
+export function faultGaps(untested: readonly PlannedFault[], plan: Plan): Gap[] {
+  const countOf = (faults: readonly PlannedFault[], { type }: PlannedFault) =>
+    faults.filter((other) => other.type === type).length;
+  const planned = plan.faults.map(faultNamed);
+  return untested.map((fault) => ({
+    ...faultGap(fault),
+    isForAllRoles: countOf(untested, fault) === countOf(planned, fault),
   }));
 }
 
-export function faultGap(card: Card): Gap {
-  const { family, role } = card;
-  const subject = [family.name.replaceAll(' ', '-'), ...(role === undefined ? [] : [role])].join('/');
-  return { name: `untested:${subject}`, label: family.label ?? family.name, card };
+export function faultGap(fault: PlannedFault): Gap {
+  const { type, role } = fault;
+  const subject = [type.name.replaceAll(' ', '-'), ...(role === undefined ? [] : [role])].join('/');
+  return { name: `untested:${subject}`, label: type.label ?? type.name, fault };
 }
 
-/** The gaps for the cells without a run. A variant is named only if another variant of its workload has run. */
+/** The gaps for the tests without a run. A variant is named only if another variant of its workload has run. */
 export function workloadGaps(waiting: readonly TestSpec[], tested: readonly TestSpec[]): Gap[] {
   const gaps = waiting.map(withoutSecrets).map(({ workload, systemParameters }): Gap => {
     const sibling = tested.map(withoutSecrets).find((spec) => spec.workload === workload)?.systemParameters;
@@ -63,12 +63,12 @@ export function workloadGaps(waiting: readonly TestSpec[], tested: readonly Test
 /** Describes gaps, each fault once, with its roles unless it has hit none: `['pauses on volume and filer', 'the workloads lock and lease']`. */
 export function describeGaps(gaps: readonly Gap[]): string[] {
   const listed = (names: readonly string[]) => new Intl.ListFormat('en-GB').format(names);
-  const faults = gaps.filter(({ card }) => card !== undefined);
-  const workloads = gaps.filter(({ card }) => card === undefined).map(({ label }) => label);
+  const faults = gaps.filter(({ fault }) => fault !== undefined);
+  const workloads = gaps.filter(({ fault }) => fault === undefined).map(({ label }) => label);
   return [
     ...[...new Set(faults.map(({ label }) => label))].map((label) => {
       const roles = faults.flatMap(
-        (gap) => (gap.label === label && !gap.isForAllRoles && gap.card!.role) || [],
+        (gap) => (gap.label === label && !gap.isForAllRoles && gap.fault!.role) || [],
       );
       return roles.length === 0 ? label : `${label} on ${listed(roles)}`;
     }),

@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import type { Campaign, Cell } from '../../../core/spec/campaign/campaign.ts';
-import { cellId } from '../../../core/spec/campaign/cell-id.ts';
+import type { Campaign, CampaignTest } from '../../../core/spec/campaign/campaign.ts';
 import type { SeedPlan } from '../../../core/spec/campaign/seed-plan.ts';
+import { testIdOf } from '../../../core/spec/campaign/test-id.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec, type SystemTest } from '../../../core/spec/resolve.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { own } from '../../../core/world/own.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { worldsOf } from '../../../core/world/system.ts';
-import { deployed, isCluster } from './cluster.ts';
-import { drawnCell } from './drawn-cell.ts';
 import { FailoverProbe } from './failover-probe.ts';
+import { generalTest } from './general-test.ts';
+import { deployed, isCluster, orRejection } from './subject.ts';
 
 /** The first variant is the most productive, such as the strictest isolation level. It gets this many times the work of another. */
 const FIRST_WEIGHT = 3;
@@ -28,6 +28,8 @@ export interface GeneralOptions {
   readonly workloads?: readonly string[] | undefined;
   /** Whether every run has only `parameters` and the system's defaults, without variants and drawn settings. */
   readonly keepsConfig?: boolean | undefined;
+  /** The cluster sizes. Default: all that the system permits, up to seven nodes in a group. */
+  readonly nodes?: readonly number[] | undefined;
   /** The directory of the previous release. */
   readonly upgradeFrom?: string | undefined;
   readonly seeds: SeedPlan;
@@ -36,11 +38,11 @@ export interface GeneralOptions {
 }
 
 /**
- * The general campaign of a server: one cell for each workload and variant, whose runs are drawn from their seeds. Throws a `UsageError` if the
+ * The general campaign of a server: one test for each workload and variant, whose runs are drawn from their seeds. Throws a `UsageError` if the
  * system has no servers that run in virtual time.
  */
 export function generalCampaign(known: Registry, options: GeneralOptions): Campaign {
-  const { system: name, seeds, time, upgradeFrom, keepsConfig } = options;
+  const { system: name, seeds, time, upgradeFrom, keepsConfig, nodes } = options;
   const system = own(known.systems, name);
   if (system === undefined) throw notServers(name);
   if (!worldsOf(system).includes('virtual'))
@@ -55,9 +57,10 @@ export function generalCampaign(known: Registry, options: GeneralOptions): Campa
   const parameters = { ...Object.fromEntries(forUpgrades), ...options.parameters };
   const variants = keepsConfig ? [{}] : variantsFor(system.variants ?? [], parameters);
   const workloads = options.workloads ?? Object.keys(system.serves);
-  const cells = new Map<string, Cell>();
-  const served = new Set<string>();
-  const refusals = new Map<string, UsageError>();
+  const tests = new Map<string, CampaignTest>();
+  // Not every variant need support every workload and size, but each that the user has named needs some variant.
+  const served = new Set<string | number>();
+  const refusals = new Map<string | number, UsageError>();
   const probes = new Map<Variant, FailoverProbe>();
   for (const variant of variants)
     for (const workload of workloads) {
@@ -75,28 +78,35 @@ export function generalCampaign(known: Registry, options: GeneralOptions): Campa
         const resolved = keepsConfig ? plain : withRoles(plain, input, registry);
         if (!resolved.servers) throw notServers(name);
         const weight = (resolved.workload.weight ?? 1) * (variant === variants[0] ? FIRST_WEIGHT : 1);
-        const [subject, given] = [deployed(resolved), Object.keys(systemParameters)];
+        const [usual, given] = [deployed(resolved), Object.keys(systemParameters)];
+        const sizes = nodes?.filter((size) => {
+          const error = orRejection(() => resolveSpec({ ...resolved.spec, nodes: size }, registry));
+          if (!(error instanceof UsageError)) return true;
+          refusals.set(size, new UsageError(`--nodes: ${error.message}`, { cause: error }));
+          return false;
+        });
+        if (sizes?.length === 0) throw refusals.get(nodes![0]!);
+        const subject = sizes ? { ...usual, sizes, hasGivenSizes: true } : usual;
         const probe = probes.get(variant) ?? new FailoverProbe(subject, registry, given);
-        if (isCluster(subject.deployment.nodes.max)) probes.set(variant, probe);
-        const runs = drawnCell({ ...subject, registry, given, probe, upgradeFrom });
-        cells.set(cellId({ resolved }), {
+        if (subject.sizes.some(isCluster)) probes.set(variant, probe);
+        const runs = generalTest({ ...subject, registry, given, probe, upgradeFrom });
+        tests.set(testIdOf({ resolved }), {
           resolved,
           seeds,
           weight,
           ...(keepsConfig && { keepsConfig }),
           ...runs,
         });
-        served.add(workload);
+        for (const one of [workload, ...subject.sizes]) served.add(one);
       } catch (error) {
-        // Not every variant need serve every workload.
         if (!(error instanceof UsageError)) throw error;
         refusals.set(workload, error);
       }
     }
-  const unserved = options.workloads?.find((workload) => !served.has(workload));
-  if (unserved !== undefined) throw refusals.get(unserved);
-  if (cells.size === 0) throw [...refusals.values()][0] ?? notServers(name);
-  return { name: nameOf(options), cells: [...cells.values()], stop: { time }, expect: 'valid' };
+  const unserved = [...(options.workloads ?? []), ...(nodes ?? [])].find((one) => !served.has(one));
+  if (unserved !== undefined && refusals.has(unserved)) throw refusals.get(unserved);
+  if (tests.size === 0) throw [...refusals.values()][0] ?? notServers(name);
+  return { name: nameOf(options), tests: [...tests.values()], stop: { time }, expect: 'valid' };
 }
 
 /** Turns on the parameters that give the system roles, unless they are set, or the variant or the workload rules them out. */
@@ -109,13 +119,9 @@ function withRoles(
     enablesRoles ? [[name, true]] : [],
   );
   if (enabled.length === 0) return test;
-  try {
-    const systemParameters = { ...Object.fromEntries(enabled), ...input.systemParameters };
-    return resolveSpec({ ...input, systemParameters }, registry);
-  } catch (error) {
-    if (error instanceof UsageError) return test;
-    throw error;
-  }
+  const systemParameters = { ...Object.fromEntries(enabled), ...input.systemParameters };
+  const resolved = orRejection(() => resolveSpec({ ...input, systemParameters }, registry));
+  return resolved instanceof UsageError ? test : resolved;
 }
 
 /** The variants that agree with the user's parameters; if there is none, the first. The rest of another variant may not suit those parameters. */
@@ -145,19 +151,13 @@ function notServers(name: string): UsageError {
   );
 }
 
-/** Campaigns with other parameters or seeds resume separately. */
-function nameOf({
-  system,
-  parameters,
-  workloads = [],
-  seeds,
-  upgradeFrom,
-  keepsConfig,
-}: GeneralOptions): string {
+/** Campaigns with other parameters, sizes or seeds resume separately. */
+function nameOf(options: GeneralOptions): string {
+  const { system, parameters, workloads = [], seeds, upgradeFrom, keepsConfig, nodes } = options;
   const name = basename(system).replace(/[^\w.-]+/g, '-');
   const [first] = seeds.ranges;
   const from = first !== undefined && 'from' in first ? first.from : 1;
-  const others = [upgradeFrom, keepsConfig].filter(Boolean);
+  const others = [upgradeFrom, keepsConfig, nodes].filter(Boolean);
   if (Object.keys(parameters).length + workloads.length + others.length === 0 && from === 1) return name;
   return `${name}-${createHash('sha256')
     .update(JSON.stringify([parameters, workloads, from, ...others]))

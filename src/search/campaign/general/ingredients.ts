@@ -8,7 +8,7 @@ import { classOf, DELAY, type FaultClass } from '../../findings/fault-classes.ts
 import { faultName, operationIn } from '../../findings/fault-names.ts';
 
 /** An `option` belongs to the test, such as its number of nodes. A `setting` belongs to the server. */
-export type IngredientType = 'fault' | 'operation' | 'setting' | 'workload' | 'family' | 'option';
+export type IngredientType = 'fault' | 'operation' | 'setting' | 'workload' | 'option';
 
 /** The prefix of a tunable that sets a parameter of the system. Other tunables are settings of the server. */
 export const PARAMETER_PREFIX = 'param.';
@@ -33,12 +33,12 @@ export function isNarrow(name: string): boolean {
   return ['setting', 'option', 'operation'].includes(typeOf(name));
 }
 
-/** The ingredients of a test that was drawn from `cell`. */
-export function ingredientsOf(test: SystemTest, cell: SystemTest, families: readonly string[]): string[] {
-  const { spec, system, workload, nemeses, operations } = test;
+/** The ingredients of a run that was drawn from `test`. */
+export function ingredientsOf(drawn: SystemTest, test: SystemTest): string[] {
+  const { spec, system, workload, nemeses, operations } = drawn;
   const { systemParameters } = withoutSecrets(spec);
   const values = { ...systemParameters, ...Object.fromEntries(ownSettings(systemParameters)) };
-  const fixed = ownSettings(cell.spec.systemParameters).map(([name]) => name);
+  const fixed = ownSettings(test.spec.systemParameters).map(([name]) => name);
   const varied = [
     ...Object.keys(system.tunables ?? {}).filter((name) => !fixed.includes(name)),
     ...(system.variants ?? [])
@@ -55,7 +55,6 @@ export function ingredientsOf(test: SystemTest, cell: SystemTest, families: read
       ...nemeses.flatMap((nemesis) => nemesisIngredients(nemesis, operations)),
       ...varied.flatMap((name) => settingIngredients(name, values[withoutPrefix(name)])),
       ingredient('workload', spec.workload),
-      ...families.map((name) => ingredient('family', name)),
       ...[...Object.entries({ nodes, schedule, cores, syncAtStart }), ...shapes].map((pair) =>
         ingredient('option', pair.join('=')),
       ),

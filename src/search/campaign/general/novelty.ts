@@ -41,7 +41,7 @@ export class Novelty {
     if (newBehaviours === undefined) return;
     for (const hash of newBehaviours) if (this.seen.size < MAX_REMEMBERED) this.seen.add(hash);
     this.totals.push((this.totals.at(-1) ?? 0) + newBehaviours.length);
-    if (hasNewSites || parts?.focus === 'sites') this.hasUntriedSites = hasNewSites === true;
+    if (hasNewSites || parts?.scenario === 'sites') this.hasUntriedSites = hasNewSites === true;
   }
 
   get growth(): Growth {

@@ -7,7 +7,7 @@ import {
 import { StartError } from '../../../core/errors/start-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { type RandomStream, randomOf } from '../../../core/world/random.ts';
-import { SMALLEST_CLUSTER } from '../general/cluster.ts';
+import { SMALLEST_CLUSTER } from '../general/subject.ts';
 import { drawSetup, explore, plainSetup } from './draw-native.ts';
 import { failureOf } from './failure.ts';
 import { inspect } from './inspect.ts';
@@ -62,7 +62,7 @@ class Batch {
   constructor(subject: Subject, request: BatchRequest) {
     this.subject = subject;
     this.request = request;
-    const { min, max } = subject.deploy(subject.cell).deployment.nodes;
+    const { min, max } = subject.deploy(subject.test).deployment.nodes;
     // A run may also have a reference node or a copy.
     this.lanes = subject.lanesFor(Math.max(min, Math.min(max, SMALLEST_CLUSTER)) + 1);
   }

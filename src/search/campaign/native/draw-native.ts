@@ -11,8 +11,8 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { API_CHECKS } from '../../../core/world/server-api.ts';
 import { ownSettings, referenceVersionOf } from '../../../core/world/server-parameters.ts';
 import { referenceDeployment } from '../../../worlds/servers/comparing-deployment.ts';
-import { SMALLEST_CLUSTER } from '../general/cluster.ts';
 import { drawParameters } from '../general/draw-parameters.ts';
+import { SMALLEST_CLUSTER } from '../general/subject.ts';
 import type { NativeRun, Step } from './native-run.ts';
 import type { Setup, Subject } from './subject.ts';
 
@@ -27,18 +27,18 @@ const MAX_SKIPPED = 1_000;
 
 /** The smallest setup, with no drawn settings. */
 export function plainSetup(subject: Subject): Setup {
-  const { cell } = subject;
-  const nodes = subject.deploy(cell).deployment.nodes.min;
-  return { parameters: cell.spec.systemParameters, nodes, hasReference: false };
+  const { test } = subject;
+  const nodes = subject.deploy(test).deployment.nodes.min;
+  return { parameters: test.spec.systemParameters, nodes, hasReference: false };
 }
 
 /** Draws the tunables, and some settings from the server's own list. */
 function drawSettings(subject: Subject, random: RandomStream): Setup['parameters'] {
-  const { cell } = subject;
-  const given = Object.keys(cell.spec.systemParameters);
-  const tuned = drawParameters(cell, { given, keepsDefaults: random.chance(1 / 2) }, random.fork('tunables'));
-  const comparesVersions = referenceVersionOf(cell.systemParameters) !== undefined;
-  const fixed = ownSettings(cell.spec.systemParameters).map(([name]) => name);
+  const { test } = subject;
+  const given = Object.keys(test.spec.systemParameters);
+  const tuned = drawParameters(test, { given, keepsDefaults: random.chance(1 / 2) }, random.fork('tunables'));
+  const comparesVersions = referenceVersionOf(test.systemParameters) !== undefined;
+  const fixed = ownSettings(test.spec.systemParameters).map(([name]) => name);
   // Another version may lack these settings.
   const names = comparesVersions ? [] : Object.keys(subject.settings).filter((name) => !fixed.includes(name));
   const drawn = random
@@ -53,16 +53,15 @@ function drawSettings(subject: Subject, random: RandomStream): Setup['parameters
 
 /** Draws the nodes of a run, and its settings unless `keepsConfig` is set. */
 export function drawSetup(subject: Subject, random: RandomStream, keepsConfig = false): Setup {
-  const { cell, sharesMachine, startsCluster } = subject;
-  const parameters = keepsConfig ? cell.spec.systemParameters : drawSettings(subject, random);
-  const { min, max } = subject.deploy(cell).deployment.nodes;
+  const { test, sharesMachine, startsCluster } = subject;
+  const parameters = keepsConfig ? test.spec.systemParameters : drawSettings(subject, random);
+  const { min, max } = subject.deploy(test).deployment.nodes;
   const isCluster = sharesMachine && startsCluster !== false && random.chance(1 / 2);
   const nodes = isCluster ? Math.max(min, Math.min(max, SMALLEST_CLUSTER)) : min;
-  const test = subject.resolve({ parameters, nodes, hasReference: false });
-  const { options, deployment } = subject.deploy(test);
+  const { options, deployment } = subject.deploy(subject.resolve({ parameters, nodes, hasReference: false }));
   const mayCompare =
-    sharesMachine && referenceDeployment(cell.system, options, deployment.api!) !== undefined;
-  const comparesVersions = referenceVersionOf(cell.systemParameters) !== undefined;
+    sharesMachine && referenceDeployment(test.system, options, deployment.api!) !== undefined;
+  const comparesVersions = referenceVersionOf(test.systemParameters) !== undefined;
   // The same version differs only by the effects of restarts and replication, which is seldom worth twice the cost.
   return { parameters, nodes, hasReference: mayCompare && (comparesVersions || random.chance(1 / 8)) };
 }

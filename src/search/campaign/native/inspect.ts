@@ -24,10 +24,10 @@ export async function inspect(subject: Subject): Promise<void> {
     await run.perform({ f: 'verify', value: { after: 'copy' }, node: cluster.nodes[0]!.id });
     subject.startsFromCopy = !run.hasFailed;
   });
-  const { options, deployment } = subject.deploy(subject.cell);
+  const { options, deployment } = subject.deploy(subject.test);
   const comparesVersions =
     referenceVersionOf(options.parameters) !== undefined &&
-    referenceDeployment(subject.cell.system, options, deployment.api!) !== undefined;
+    referenceDeployment(subject.test.system, options, deployment.api!) !== undefined;
   if (comparesVersions && subject.sharesMachine)
     await withRun(subject, { ...setup, hasReference: true }, (run) => describe(subject, run));
   subject.hasStarted = true;

@@ -18,7 +18,7 @@ export interface SeenFailure {
 
 /** The settings of a batch of native runs. */
 export interface NativeOptions {
-  /** The parameters of the cell, to which each run adds its own settings. */
+  /** The parameters of the test, to which each run adds its own settings. */
   readonly parameters: PlainParameters;
   /** Set if the runs add no settings. */
   readonly keepsConfig?: true | undefined;

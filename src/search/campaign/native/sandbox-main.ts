@@ -8,7 +8,7 @@ import { watchLimits } from './limits.ts';
 import type { BatchRequest, SandboxMessage } from './protocol.ts';
 import { Subject } from './subject.ts';
 
-/** The subjects of earlier batches, by their cells. */
+/** The subjects of earlier batches, by their tests. */
 const subjects = new Map<string, Subject>();
 let isIsolated = false;
 

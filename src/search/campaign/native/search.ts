@@ -32,7 +32,7 @@ const ATTEMPTS = [1, 4];
 export class NativeSearch {
   private readonly signal: AbortSignal;
   private readonly idle: Sandbox[] = [];
-  /** Why a cell's servers cannot run natively, by its system and parameters. */
+  /** Why a test's servers cannot run natively, by its system and parameters. */
   private readonly unavailable = new Map<string, string>();
 
   constructor(signal: AbortSignal) {

@@ -7,7 +7,7 @@ import type { DeployOptions } from '../../../core/world/system.ts';
 import { requireReferenceVersion } from '../../../run/worlds/reference-node.ts';
 import { requirePrograms } from '../../../worlds/local/programs/missing.ts';
 import { commandsWith, type FindCommand } from '../../../worlds/local/programs/required.ts';
-import { asDrawn } from '../general/cluster.ts';
+import { asDrawn } from '../general/subject.ts';
 
 /** The number of runs that overlap, because servers spend much of their start and shutdown waiting. */
 const LANES = 4;
@@ -22,9 +22,9 @@ export interface Setup {
   readonly hasReference: boolean;
 }
 
-/** A cell's system in a sandbox, with the facts that earlier runs have shown about it. */
+/** A test's system in a sandbox, with the facts that earlier runs have shown about it. */
 export class Subject {
-  readonly cell: SystemTest;
+  readonly test: SystemTest;
   readonly find: FindCommand;
   /** Whether a run has started its servers. The first run shows the facts below. */
   hasStarted = false;
@@ -42,10 +42,10 @@ export class Subject {
   settings: Readonly<Record<string, readonly (string | number)[]>> = {};
   private readonly registry: Registry;
 
-  constructor(cell: SystemTest, registry: Registry) {
-    this.cell = cell;
+  constructor(test: SystemTest, registry: Registry) {
+    this.test = test;
     this.registry = registry;
-    const { options, deployment } = this.deploy(cell);
+    const { options, deployment } = this.deploy(test);
     requirePrograms(deployment.requires);
     requireReferenceVersion(options, deployment);
     const find = commandsWith(deployment.requires);
@@ -61,12 +61,12 @@ export class Subject {
   lanesFor(nodes: number): number {
     const fitting = Math.floor(IDLE_SHARE / (nodes * this.nodeSize));
     // A slow start keeps the CPU busy.
-    return this.sharesMachine && !this.cell.system.slowStart ? Math.max(1, Math.min(LANES, fitting)) : 1;
+    return this.sharesMachine && !this.test.system.slowStart ? Math.max(1, Math.min(LANES, fitting)) : 1;
   }
 
   /** The test without faults that has these servers. Only a test with one client gets a reference node. */
   resolve({ parameters, nodes, hasReference }: Setup): SystemTest {
-    const input = { ...this.cell.spec, systemParameters: parameters, nodes, nemeses: [] };
+    const input = { ...this.test.spec, systemParameters: parameters, nodes, nemeses: [] };
     return resolveSpec({ ...input, concurrency: hasReference ? 1 : 2 }, this.registry);
   }
 

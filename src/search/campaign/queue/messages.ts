@@ -79,7 +79,7 @@ const seenFailure = z.object({
 });
 
 const chunkSchema = z.object({
-  cell: text,
+  testId: text,
   spec: wholeSpec.or(functionSpec),
   seeds: z.array(seed).min(1).max(MAX_SEEDS).readonly(),
   untilInvalid: z.boolean(),
@@ -99,7 +99,7 @@ const chunkSchema = z.object({
 });
 
 const lineSchema = z.object({
-  cell: text,
+  testId: text,
   seed,
   trial: z.int().min(1).optional(),
   valid: z.union([validity, z.literal('crashed')]),
@@ -242,7 +242,7 @@ export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
   const pendingSeeds = new Set<Seed>(chunk.seeds);
   for (const [i, { line }] of answer.reports.entries()) {
     const wasRequested =
-      line.cell === chunk.cell &&
+      line.testId === chunk.testId &&
       line.trial === chunk.trial &&
       (line.isTrial ? answer.reports[i - 1]?.line.seed === line.seed : pendingSeeds.delete(line.seed));
     if (!wasRequested) throw invalidResponse(`a run that was not requested, seed ${line.seed}`);

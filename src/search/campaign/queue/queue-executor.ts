@@ -62,7 +62,7 @@ class QueueExecutor implements Executor {
   private readonly dropped = new Map<string, string>();
   /** Each worker with the code and the world of the servers that it has started. Its further failed starts are results of the servers. */
   private readonly started = new Set<string>();
-  /** The cells whose servers have started on none of several workers. */
+  /** The tests whose servers have started on none of several workers. */
   private readonly unstartable = new Set<string>();
   private workers: Presence[] = [];
   private timer: NodeJS.Timeout | undefined;
@@ -124,7 +124,7 @@ class QueueExecutor implements Executor {
     for (;;) {
       const isUntried = ({ id }: Presence) => !failedStarts.has(id);
       if (failedStarts.size > 0 && !this.usable.some(isUntried)) {
-        if (failedStarts.size > 1) this.unstartable.add(chunk.cell);
+        if (failedStarts.size > 1) this.unstartable.add(chunk.testId);
         return [...failedStarts.values()].at(-1)!;
       }
       const excluded = [...this.dropped.keys(), ...failedStarts.keys()];
@@ -155,7 +155,7 @@ class QueueExecutor implements Executor {
         return reports;
       }
       if (this.started.has(`${worker} ${setup}`)) return reports;
-      if (this.unstartable.has(chunk.cell) && !this.dropped.has(worker)) return reports;
+      if (this.unstartable.has(chunk.testId) && !this.dropped.has(worker)) return reports;
       failedStarts.set(worker, reports);
       this.workers = await liveProcesses(this.server.redis, 'worker');
     }

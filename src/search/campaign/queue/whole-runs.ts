@@ -41,6 +41,6 @@ export async function deleteWhole(redis: Redis, line: RunSummary): Promise<void>
 }
 
 /** The trials of a reduction share their seeds, and run at once. */
-function keyOf({ cell, seed, trial = 0, fingerprint }: RunSummary): string {
-  return `${PREFIX}:whole:${cell}:${seed}:${trial}:${fingerprint}`;
+function keyOf({ testId, seed, trial = 0, fingerprint }: RunSummary): string {
+  return `${PREFIX}:whole:${testId}:${seed}:${trial}:${fingerprint}`;
 }

@@ -5,7 +5,7 @@ import type { SpecInput } from '../schema.ts';
 import { SpecErrors } from '../spec-errors.ts';
 import type { CampaignInput } from './campaign-schema.ts';
 
-export type CellPattern = CampaignInput['exclude'][number];
+export type TestPattern = CampaignInput['exclude'][number];
 
 /** The settings that patterns match. Before a test is resolved, the system's defaults are still missing. */
 type PartialSpec = Pick<SpecInput, 'bugs' | 'workload' | 'nemeses' | 'model'> & { readonly system: string };
@@ -13,7 +13,7 @@ type PartialSpec = Pick<SpecInput, 'bugs' | 'workload' | 'nemeses' | 'model'> & 
 /** Whether a test matches every field of a pattern. */
 export function fits(
   test: PartialSpec,
-  pattern: CellPattern,
+  pattern: TestPattern,
   assumes: System['assumes'] | undefined,
 ): boolean {
   const { system, bug, workload, nemesis, model } = pattern;
@@ -31,8 +31,8 @@ export function fits(
 
 /** Rejects patterns that have unknown names or exclude nothing. */
 export function rejectUselessPatterns(
-  patterns: readonly CellPattern[],
-  used: ReadonlySet<CellPattern>,
+  patterns: readonly TestPattern[],
+  used: ReadonlySet<TestPattern>,
   { systems, functionTests, workloads, nemeses }: TestRegistry,
   locate: Locate,
 ): void {

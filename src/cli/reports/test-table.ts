@@ -1,4 +1,4 @@
-import type { Cell } from '../../core/spec/campaign/campaign.ts';
+import type { CampaignTest } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { shortNemeses, shortWorkload } from '../../core/spec/short-form.ts';
@@ -7,33 +7,33 @@ import { formatModel } from '../../core/world/system-model.ts';
 import { cut, sanitizeName, table } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
-import type { CellCounts } from '../../search/campaign/tally.ts';
+import type { TestCounts } from '../../search/campaign/tally.ts';
 import { asExpected, hasFailure } from './campaign-outcome.ts';
 
-/** Maximum number of cells (the campaign's tests) listed in the terminal. */
-const MAX_CELLS = 80;
+/** Maximum number of tests listed in the terminal. */
+const MAX_TESTS = 80;
 
 /** Formats a line for each test of a campaign file. */
-export function cellTable(
-  { campaign, cells, tally }: CampaignRun,
+export function testTable(
+  { campaign, tests, tally }: CampaignRun,
   { paint, width }: Style,
   interrupted: boolean,
 ): string {
-  const rows = [...cells].map(([id, cell]) => {
-    const counts = tally.cells.get(id)!;
-    const isExpected = asExpected(cell.resolved.spec, counts, campaign);
+  const rows = [...tests].map(([id, test]) => {
+    const counts = tally.tests.get(id)!;
+    const isExpected = asExpected(test.resolved.spec, counts, campaign);
     return {
-      resolved: cell.resolved,
+      resolved: test.resolved,
       counts,
       good: isExpected,
-      open: isUndecided(cell, counts, interrupted),
+      open: isUndecided(test, counts, interrupted),
     };
   });
   // An interrupted test counts as failed only if one of its runs failed.
   const unexpected = rows.filter(
     ({ good: isExpected, counts }) => !isExpected && (!interrupted || hasFailure(counts)),
   );
-  const shown = rows.length <= MAX_CELLS ? rows : unexpected.slice(0, MAX_CELLS);
+  const shown = rows.length <= MAX_TESTS ? rows : unexpected.slice(0, MAX_TESTS);
   // Show the model column only if some test differs from the model that its system assumes.
   const showsModel = rows.some(
     ({ resolved }) =>
@@ -77,12 +77,12 @@ export function cellTable(
 }
 
 /** Whether a test is undecided: it never ran, or was stopped before any of its runs failed. */
-function isUndecided({ seeds }: Cell, counts: CellCounts, interrupted: boolean): boolean {
+function isUndecided({ seeds }: CampaignTest, counts: TestCounts, interrupted: boolean): boolean {
   return !hasFailure(counts) && (counts.runs === 0 || (interrupted && counts.runs < seedCount(seeds)));
 }
 
 /** Formats the `foundColumn` column: the kinds of anomaly, most frequent first. */
-function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, width }: Style): string {
+function foundColumn({ runs, kinds }: TestCounts, isExpected: boolean, { paint, width }: Style): string {
   if (runs === 0 && kinds.size === 0) return paint.dim('not run');
   if (kinds.size === 0) return isExpected ? paint.dim('nothing') : paint.red('nothing');
   const text = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, n]) => (n > 1 ? `${n} ${kind}` : kind));
@@ -91,7 +91,7 @@ function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, 
 }
 
 /** Names a test by its system, seeded bugs and workload. */
-export function cellName(resolved: ResolvedSpec): string {
+export function testName(resolved: ResolvedSpec): string {
   const { system, bugs } = resolved.spec;
   return sanitizeName([system, ...bugs, shortWorkload(resolved)].join(' '));
 }
