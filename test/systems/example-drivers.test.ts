@@ -53,7 +53,7 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
     await expectValidAndDeterministic(join(cwd, 'redis.mjs'), { systemParameters: { language } });
   });
 
-  test('a run of the general campaign finds the duplicate of a retry, and passes without the retry', async () => {
+  test('a nemesis of the general campaign finds the duplicate of a retry, and passes without the retry', async () => {
     const system = join(examples(), 'redis.mjs');
     const registry = await registryWith({ system });
     const [planned] = generalCampaign(registry, {
@@ -61,12 +61,11 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
       parameters: {},
       seeds: { ranges: [{ from: 1, to: 30 }] },
     }).tests;
-    const spec = Array.from({ length: 30 }, (_, i) => planned!.draw!(i + 1).spec).find(({ nemeses }) =>
-      nemeses.some(({ parameters }) => parameters.kind === 'lost-responses'),
-    );
+    const drawn = Array.from({ length: 100 }, (_, i) => planned!.draw!(i + 1).spec.nemeses).flat();
+    const nemeses = drawn.filter(({ parameters }) => parameters.kind === 'lost-responses').slice(0, 1);
+    const spec = { ...planned!.resolved.spec, nemeses, timeLimit: 4e9 };
     const isValid = async (retries: number) =>
-      (await runSpec(resolveSpec({ ...spec!, timeLimit: 4e9, systemParameters: { retries } }, registry)))
-        .outcome.valid;
+      (await runSpec(resolveSpec({ ...spec, systemParameters: { retries } }, registry))).outcome.valid;
     expect([await isValid(1), await isValid(0)]).toEqual([false, true]);
   });
 

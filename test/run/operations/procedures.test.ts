@@ -5,6 +5,7 @@ import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { eachAlternativeOf } from '../../search/campaign/fake-executor.ts';
 import { runStore, STORE } from './run-store.ts';
 
 const wipe = (node: string, at: number) => ({ at, kind: 'maintenance/wipe', node }) as const;
@@ -148,7 +149,7 @@ test('the general campaign draws exactly what the module permits', async () => {
       upgradeFrom,
       seeds: seedRange(1, 1),
     }).tests;
-    const nemeses = Array.from({ length: 80 }, (_, seed) => planned!.draw!(seed).spec.nemeses).flat();
+    const nemeses = eachAlternativeOf(planned!).flatMap((spec) => spec.nemeses);
     const kinds = nemeses.flatMap(({ name, parameters }) =>
       name === 'maintenance' ? String(parameters.kinds) : [],
     );
@@ -170,9 +171,8 @@ test('a campaign begins only the procedures that change versions in the previous
     upgradeFrom: '../old',
     seeds: seedRange(1, 1),
   }).tests;
-  const drawn = Array.from({ length: 80 }, (_, seed) => planned!.draw!(seed).spec).flatMap(
-    ({ nemeses, upgradeFrom }) =>
-      nemeses.flatMap(({ parameters: { procedures } }) => (procedures ? `${procedures} ${upgradeFrom}` : [])),
+  const drawn = eachAlternativeOf(planned!).flatMap(({ nemeses, upgradeFrom }) =>
+    nemeses.flatMap(({ parameters: { procedures } }) => (procedures ? `${procedures} ${upgradeFrom}` : [])),
   );
   expect(new Set(drawn)).toEqual(new Set(['move ../old', 'restore undefined']));
 });

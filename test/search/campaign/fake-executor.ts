@@ -1,4 +1,4 @@
-import type { Campaign, Guidance } from '../../../src/core/spec/campaign/campaign.ts';
+import type { Campaign, CampaignTest, Guidance } from '../../../src/core/spec/campaign/campaign.ts';
 import { readCampaign } from '../../../src/core/spec/campaign/campaign-file.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import type { Seed } from '../../../src/core/world/random.ts';
@@ -11,6 +11,18 @@ export const UNGUIDED: Guidance = {
   scenarioRuns: new Map(),
   avoided: { single: new Map(), cluster: new Map() },
 };
+
+/** The first eight runs of each scenario of a test, which have all its alternatives, whatever their seeds. */
+export function eachAlternativeOf({ scenarios, scenarioOf, draw }: CampaignTest): TestSpec[] {
+  return [...scenarios!.keys()].flatMap((name) => {
+    let seed = 1;
+    while (scenarioOf!(seed) !== name) seed++;
+    return Array.from(
+      { length: 8 },
+      (_, runs) => draw!(seed, { ...UNGUIDED, scenarioRuns: new Map([[name, runs]]) }).spec,
+    );
+  });
+}
 
 /** The counters of a run in which every nemesis has had its effect. */
 export function hitsOf({ nemeses }: TestSpec): Record<string, number> {
