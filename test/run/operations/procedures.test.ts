@@ -5,6 +5,7 @@ import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { eachAlternativeOf } from '../../search/campaign/fake-executor.ts';
 import { runStore, STORE } from './run-store.ts';
 
 const wipe = (node: string, at: number) => ({ at, kind: 'maintenance/wipe', node }) as const;
@@ -155,13 +156,13 @@ test('the restore of a backup that precedes all writes is a blind spot', async (
 test('the general campaign draws exactly what the module permits', async () => {
   const registry = await registryWith({ system: STORE });
   const kindsOf = (variant: string, upgradeFrom?: string): string[] => {
-    const [cell] = generalCampaign(registry, {
+    const [planned] = generalCampaign(registry, {
       system: STORE,
       parameters: { variant },
       upgradeFrom,
       seeds: seedRange(1, 1),
-    }).cells;
-    const nemeses = Array.from({ length: 80 }, (_, seed) => cell!.draw!(seed).spec.nemeses).flat();
+    }).tests;
+    const nemeses = eachAlternativeOf(planned!).flatMap((spec) => spec.nemeses);
     const kinds = nemeses.flatMap(({ name, parameters }) =>
       name === 'maintenance' ? String(parameters.kinds) : [],
     );
@@ -177,15 +178,14 @@ test('the general campaign draws exactly what the module permits', async () => {
 });
 
 test('a campaign begins only the procedures that change versions in the previous release', async () => {
-  const [cell] = generalCampaign(await registryWith({ system: STORE }), {
+  const [planned] = generalCampaign(await registryWith({ system: STORE }), {
     system: STORE,
     parameters: { variant: 'versioned' },
     upgradeFrom: '../old',
     seeds: seedRange(1, 1),
-  }).cells;
-  const drawn = Array.from({ length: 80 }, (_, seed) => cell!.draw!(seed).spec).flatMap(
-    ({ nemeses, upgradeFrom }) =>
-      nemeses.flatMap(({ parameters: { procedures } }) => (procedures ? `${procedures} ${upgradeFrom}` : [])),
+  }).tests;
+  const drawn = eachAlternativeOf(planned!).flatMap(({ nemeses, upgradeFrom }) =>
+    nemeses.flatMap(({ parameters: { procedures } }) => (procedures ? `${procedures} ${upgradeFrom}` : [])),
   );
   expect(new Set(drawn)).toEqual(new Set(['move ../old', 'restore undefined']));
 });

@@ -1,4 +1,4 @@
-import type { Campaign, Guidance } from '../../../src/core/spec/campaign/campaign.ts';
+import type { Campaign, CampaignTest, Guidance } from '../../../src/core/spec/campaign/campaign.ts';
 import { readCampaign } from '../../../src/core/spec/campaign/campaign-file.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import type { Seed } from '../../../src/core/world/random.ts';
@@ -7,10 +7,22 @@ import type { Chunk, Executor, RunReport } from '../../../src/search/campaign/ch
 
 /** The guidance of a campaign whose survey is over, and which avoids nothing. */
 export const UNGUIDED: Guidance = {
-  undealt: new Set(),
-  focused: new Map(),
+  pendingFaults: new Set(),
+  scenarioRuns: new Map(),
   avoided: { single: new Map(), cluster: new Map() },
 };
+
+/** The first eight runs of each scenario of a test, which have all its alternatives, whatever their seeds. */
+export function eachAlternativeOf({ scenarios, scenarioOf, draw }: CampaignTest): TestSpec[] {
+  return [...scenarios!.keys()].flatMap((name) => {
+    let seed = 1;
+    while (scenarioOf!(seed) !== name) seed++;
+    return Array.from(
+      { length: 8 },
+      (_, runs) => draw!(seed, { ...UNGUIDED, scenarioRuns: new Map([[name, runs]]) }).spec,
+    );
+  });
+}
 
 /** The counters of a run in which every nemesis has had its effect. */
 export function hitsOf({ nemeses }: TestSpec): Record<string, number> {
@@ -66,11 +78,11 @@ export function fakeExecutor(
   };
 }
 
-export function report({ cell, spec, trial }: Chunk, seed: Seed, kind: string | undefined): RunReport {
-  const fingerprint = `${cell}-${seed}`;
+export function report({ testId, spec, trial }: Chunk, seed: Seed, kind: string | undefined): RunReport {
+  const fingerprint = `${testId}-${seed}`;
   const events = 1_000 - Number(seed);
   const counts = { operations: 10, faults: 1, events, nanos: 2e9 };
-  const line = { cell, seed, trial, valid: kind === undefined, fingerprint, ...counts };
+  const line = { testId, seed, trial, valid: kind === undefined, fingerprint, ...counts };
   if (kind === undefined) return { line, took: 1 };
   const outcome = {
     spec: { ...spec, seed },
