@@ -1,7 +1,7 @@
 import { MEMBER_LEFT } from '../../histories/member-events.ts';
 import type { NodeId } from '../../src/core/faults/fault.ts';
 import { minority } from '../../src/core/world/topology.ts';
-import type { Repair } from '../shared/cluster-view.ts';
+import type { Repair, Steps } from '../shared/cluster-view.ts';
 import type { Script } from '../shared/script.ts';
 import type { Trial } from './trial.ts';
 
@@ -14,8 +14,8 @@ export interface Recovery {
   readonly deposes?: true;
   /** Whether the usual load continues during the recovery. */
   readonly isBusy?: true;
-  /** Injects the faults that cause the recovery. It returns just as the recovery begins. */
-  begin(trial: Trial): Script;
+  /** Injects the faults that cause the recovery. It returns just as the recovery begins, or returns false if none begins. */
+  begin(trial: Trial): Script | Steps<boolean>;
 }
 
 /** The changes that a node misses if it should need a snapshot. */
@@ -69,6 +69,7 @@ export const RECOVERIES: Readonly<Record<string, Recovery>> = {
       yield { kind: 'members/leave', node: pivot };
       yield* cluster.until(hasLeft, 4 * cluster.failover);
       yield { kind: 'members/join', node: pivot };
+      return hasLeft();
     },
   },
 };

@@ -60,7 +60,7 @@ export const recoveries = episodic({
   }),
   uses: ({ of, kinds, maintenance }): FaultKind[] => [
     ...(['network/cut', 'network/heal', 'network/shape', 'network/unshape'] as const),
-    ...(['disk/slow', 'disk/heal', 'process/start'] as const),
+    ...(['disk/slow', 'disk/heal', 'process/kill', 'process/start'] as const),
     ...kinds.flatMap((kind) => STRIKES[kind]!.uses),
     ...(maintenance ? (['maintenance/run'] as const) : []),
     ...(of.includes('join') ? (['members/leave', 'members/join'] as const) : []),
@@ -75,7 +75,6 @@ class Trials implements Episodes {
   private readonly cluster: ClusterView;
   private readonly values: Values;
   private readonly table: StepTable;
-  private readonly crashes: ('kill' | 'power-loss')[];
   private readonly possible: readonly string[];
   /** A run has few trials, so it cycles through the recoveries instead of drawing each independently. */
   private remaining: string[] = [];
@@ -87,7 +86,6 @@ class Trials implements Episodes {
     this.cluster = new ClusterView({ ...options, nodes });
     this.values = values;
     this.table = new StepTable(options.sites);
-    this.crashes = (['kill', 'power-loss'] as const).filter((kind) => values.kinds.includes(kind));
     const minNodes = (name: string) => RECOVERIES[name]!.minNodes;
     this.possible = feasibleChoices(values.of, nodes.length, minNodes, `nemesis ${RECOVERIES_NEMESIS}: of`);
   }
@@ -115,7 +113,7 @@ class Trials implements Episodes {
       leader,
       pivot,
       deposes,
-      crashes: this.crashes,
+      crash: this.values.kinds.includes('power-loss') ? 'power-loss' : 'kill',
       operations: this.values.maintenance ? (options.operations ?? []) : [],
       hasSeen: (f, node) => {
         const before = this.events.get(`${f} ${node}`);
@@ -129,10 +127,11 @@ class Trials implements Episodes {
       random,
     );
     let resume = isBusy ? undefined : options.load?.suspend();
-    yield* begin(trial);
-    yield* this.strike(trial, choice, (isBusy ? 1 / 2 : RECOVERY_TIME) * cluster.failover);
-    resume ??= options.load?.suspend();
-    yield* this.continueWith(trial, choice);
+    if ((yield* begin(trial)) !== false) {
+      yield* this.strike(trial, choice, Math.ceil((isBusy ? 1 / 2 : RECOVERY_TIME) * cluster.failover));
+      resume ??= options.load?.suspend();
+      yield* this.continueWith(trial, choice);
+    }
     yield* trial.restore(trial.absentNodes);
     yield* this.awaitCatchUp(pivot);
     yield* speedUp();
@@ -143,7 +142,10 @@ class Trials implements Episodes {
     yield* trial.slowPivot();
     const steps = this.cluster.options.sites?.countSteps(trial.pivot);
     const counts = steps?.counts ?? { sync: 0, rename: 0, send: 0 };
-    yield* choice.strike.inject(trial, { ...choice.step, isRepeat: choice.isRepeat, counts, within });
+    const { step, strike, isRepeat } = choice;
+    if (step.event === 'end') yield { wait: within };
+    if (strike.events.includes(step.event))
+      yield* strike.inject(trial, { ...step, isRepeat, counts, within });
     steps?.stop();
     this.table.record(choice, counts);
     yield { kind: 'disk/heal', node: trial.pivot };
@@ -160,7 +162,7 @@ class Trials implements Episodes {
       yield* trial.isolate(leaving);
       for (const node of leaving) yield* cluster.send(node, 1, 'change');
       // A node that has survived its strike still has in memory what its disk may lack.
-      if (cluster.processes.isUp(pivot) && this.crashes.length > 0) yield* trial.crash([pivot]);
+      if (cluster.processes.isUp(pivot)) yield* trial.crash([pivot]);
       yield* trial.restore(otherHalf);
       // With this head start, a node that has missed the recovery tends to become the candidate.
       if (random.chance(3 / 4)) yield { wait: cluster.time(1 / 8, 1 / 2) };

@@ -45,6 +45,7 @@ export class StepTable {
       const attemptsWith = (continuation: Continuation) => this.countsOf(siteOfStep(step, continuation).id);
       const atStep = continuations.flatMap(attemptsWith).reduce((sum, count) => sum + count, 0);
       const suitable = strikes.filter(({ events }) => events.includes(step.event));
+      // The end must have a trial even if no strike suits it.
       return (suitable.length > 0 || steps.length > 1 ? suitable : strikes).flatMap((strike) =>
         continuations.map((continuation) => {
           const attempts = attemptsWith(continuation)[columnOf(strike.counter)]!;
@@ -62,7 +63,8 @@ export class StepTable {
   /** Records a trial, and the steps that its recovery has made. */
   record({ step, strike, continuation }: Choice, reached: StepCounts): void {
     for (const made of stepsOf(step.recovery, reached)) this.note(made);
-    if (step.event === 'end' || reached[step.event] >= step.nth) this.note(step, strike.counter);
+    const isReached = step.event === 'end' || reached[step.event] >= step.nth;
+    if (isReached && strike.events.includes(step.event)) this.note(step, strike.counter);
     this.note(step, strike.counter, continuation);
   }
 

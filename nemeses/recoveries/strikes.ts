@@ -20,6 +20,7 @@ export interface Target extends RecoveryStep {
 export interface Strike {
   /** Its column in the table of trials. */
   readonly counter: SiteFault;
+  /** Its kinds of fault, besides kills and slow disks, which every trial has. */
   readonly uses: readonly FaultKind[];
   /** Its odds of being tried at a step before the others. */
   readonly weight: number;
@@ -41,7 +42,7 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
   },
   kill: {
     counter: 'process/kill',
-    uses: ['process/kill'],
+    uses: [],
     weight: 1,
     events: ['sync', 'rename', 'send', 'end'],
     inject: ({ pivot: node }, target) => atStep({ kind: 'process/kill', node }, target),
@@ -51,10 +52,9 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
     uses: ['disk/eio'],
     weight: 3,
     events: ['sync'],
-    *inject(trial, target) {
-      // With a share, the writes before the sync still succeed.
-      yield* duringSync({ kind: 'disk/eio', node: trial.pivot, probability: 1, share: 1 }, trial, target);
-    },
+    // With a share, the writes before the sync still succeed.
+    inject: (trial, target) =>
+      duringSync({ kind: 'disk/eio', node: trial.pivot, probability: 1, share: 1 }, trial, target),
   },
   stall: {
     counter: 'process/pause',
@@ -72,7 +72,6 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
 const AIMS = { sync: 'before-sync', rename: 'rename', send: 'send' } as const;
 
 function* atStep(fault: Fault, { event, nth, within }: Target): Script {
-  if (event === 'end') yield { wait: within };
   yield { ...fault, ...(event !== 'end' && { on: AIMS[event], nth, within, optional: true }) };
 }
 

@@ -12,8 +12,8 @@ export interface TrialOptions {
   readonly pivot: NodeId;
   /** Whether the leader belongs to the other half. */
   readonly deposes: boolean;
-  /** The crashes that the test permits. */
-  readonly crashes: readonly ('kill' | 'power-loss')[];
+  /** The worst crash that the test permits. */
+  readonly crash: 'kill' | 'power-loss';
   /** The maintenance operations that may precede a catch-up. */
   readonly operations: readonly string[];
   /** Returns a function that says whether a node has had this event since now. */
@@ -70,11 +70,10 @@ export class Trial {
       this.keepAway(node, yield* cluster.cut(isolateGroup([node], cluster.options.nodes), 'reset'));
   }
 
-  /** Cuts off these nodes, and kills them if the test permits that. They then miss the following terms without beginning any. */
-  *stop(nodes: readonly NodeId[]): Script {
+  /** Cuts off these nodes, and crashes them. They then miss the following terms without beginning any. */
+  *stop(nodes: readonly NodeId[], how: TrialOptions['crash'] = 'kill'): Script {
     yield* this.isolate(nodes);
-    if (!this.options.crashes.includes('kill')) return;
-    for (const node of nodes) this.keepAway(node, yield* this.cluster.stop([node], 'kill'));
+    for (const node of nodes) this.keepAway(node, yield* this.cluster.stop([node], how));
   }
 
   /** Either stops these nodes, or only cuts them off so that they keep their memory. */
@@ -83,10 +82,8 @@ export class Trial {
   }
 
   /** Crashes these nodes in the worst way that the test permits. */
-  *crash(nodes: readonly NodeId[]): Script {
-    const how = this.options.crashes.includes('power-loss') ? 'power-loss' : 'kill';
-    yield* this.isolate(nodes);
-    for (const node of nodes) this.keepAway(node, yield* this.cluster.stop([node], how));
+  crash(nodes: readonly NodeId[]): Script {
+    return this.stop(nodes, this.options.crash);
   }
 
   *restore(nodes: readonly NodeId[]): Script {

@@ -61,6 +61,12 @@ export function generatorOf(name: string, setting: Setting = {}): Generator {
     },
     primaries: () => primaries,
     hasEvents: setting.hasEvents ?? true,
+    sites: {
+      watch: () => () => {},
+      countSteps: () => ({ counts: { sync: 2, rename: 1, send: 1 }, stop() {} }),
+      note() {},
+      tried: {},
+    },
     random: new RandomStream(`${seed}/${name}`),
     model,
     parameters: setting.parameters ?? valuesOf(nemesis, given),

@@ -14,7 +14,7 @@ const TIMED = Object.keys(nemeses).filter((name) => name !== 'sites');
 const EPISODIC = TIMED.filter((name) => name !== 'swarm');
 
 /** An episode of `lag` or `churn` is a sequence of faults, each with its own duration. */
-const SEQUENCES = ['lag', 'churn'];
+const SEQUENCES = ['recoveries', 'lag', 'churn'];
 
 /** Any value of a parameter, in the sizes that runs use. */
 function anyValueOf(parameter: Parameter): fc.Arbitrary<unknown> {

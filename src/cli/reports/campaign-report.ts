@@ -19,6 +19,7 @@ import {
 import { formatCoarseDuration, rateText } from './campaign-progress.ts';
 import { faultTable } from './fault-table.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
+import { describeSteps } from './site-coverage.ts';
 import { testName, testTable } from './test-table.ts';
 
 const MAX_AVOIDED = 5;
@@ -65,7 +66,7 @@ export function campaignReport(
 }
 
 /** Says what a general campaign has tested, apart from its faults. */
-function testedLines({ tally, campaign }: CampaignRun): string[] {
+function testedLines({ tally, campaign, sites }: CampaignRun): string[] {
   const runs = new Map<string, number>();
   for (const [id, { workload }] of tally.specs)
     runs.set(workload, (runs.get(workload) ?? 0) + tally.tests.get(id)!.runs);
@@ -75,6 +76,7 @@ function testedLines({ tally, campaign }: CampaignRun): string[] {
   const [{ leaderChanges } = {}] = tally.coverage.struck.values();
   const [guarantees = {}] = tally.coverage.guarantees.values();
   const failover = Math.max(0, ...campaign.tests.map((test) => test.failover?.measured ?? 0));
+  const steps = sites.coverageOf(campaign.tests[0]!.resolved.spec)?.steps;
   const avoided = avoidedIn(tally).map(({ name }) => name);
   const more = avoided.length > MAX_AVOIDED ? [`and ${avoided.length - MAX_AVOIDED} more`] : [];
   const lines = {
@@ -90,6 +92,7 @@ function testedLines({ tally, campaign }: CampaignRun): string[] {
   return [
     line(lines),
     line({ 'runs per workload': workloads }),
+    line({ 'faults during recoveries': steps === undefined ? [] : [`at ${describeSteps(steps)}`] }),
     line({ 'guarantees checked': Object.keys(guarantees).filter((name) => guarantees[name]) }),
     line({ 'tested less, as possible triggers of a finding': [...avoided.slice(0, MAX_AVOIDED), ...more] }),
     line({

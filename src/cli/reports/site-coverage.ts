@@ -41,7 +41,11 @@ export function formatSiteCoverage(system: string, coverage: SiteCoverage, { pai
   const sites =
     reached === 0 ? [] : [wrap(headline, width), ...[...listed, ...rest].map((line) => paint.dim(line))];
   if (steps === undefined) return sites.join('\n');
-  const recoveries = counted(steps.recoveries, 'recovery');
-  const tried = `${sanitizeName(system)}: injected a fault at ${grouped(steps.tried)} of ${counted(steps.reached, 'step')} of ${recoveries}`;
+  const tried = `${sanitizeName(system)}: injected a fault at ${describeSteps(steps)}`;
   return [wrap(tried, width), ...sites].join('\n');
+}
+
+/** Such as `214 of 260 steps of 6 recoveries`. */
+export function describeSteps({ tried, reached, recoveries }: NonNullable<SiteCoverage['steps']>): string {
+  return `${grouped(tried)} of ${counted(reached, 'step')} of ${counted(recoveries, 'recovery')}`;
 }

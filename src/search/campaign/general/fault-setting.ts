@@ -56,7 +56,7 @@ const TIMES = {
 };
 
 /** These nemeses search for bugs inside their targets, so they spare dependencies. */
-const INVASIVE = ['disk', 'sites', 'churn', 'lag', 'clock'];
+const INVASIVE = ['disk', 'sites', 'recoveries', 'churn', 'lag', 'clock'];
 
 /** Like `withinModel`, aimed at the system's roles. */
 export function permitted(name: string, run: FaultSetting, parameters: PlainParameters): NemesisSpec[] {

@@ -187,6 +187,18 @@ export const FAULT_TYPES: readonly FaultType[] = [
       permitted('reconnect', run, { kind: 'lost-responses', between: ['clients'], interval: '500ms' }),
   },
   {
+    name: 'late requests',
+    label: 'late requests of clients',
+    probability: 1 / 6,
+    applies: (subject) => !isCompare(subject),
+    draw: (run) =>
+      permitted('reconnect', run, {
+        kind: 'late-requests',
+        between: ['clients'],
+        interval: run.interval ? intervalIn(run) : time(run, 'brief', 'pause'),
+      }),
+  },
+  {
     // Nodes crash for good, after 20% to 60% of the run.
     name: 'lost minority',
     label: 'permanent kills',

@@ -1,4 +1,5 @@
 import { mix, nameHash } from '../../../core/coverage/feature-hash.ts';
+import { isOfRecovery } from '../../../core/world/recovery-steps.ts';
 import type { RunReport, RunSummary } from '../chunk.ts';
 
 /** Beyond this number, every unknown behaviour counts as new. */
@@ -30,6 +31,7 @@ export class Novelty {
   newIn({ behaviours = [], sites, line }: RunReport): Pick<RunSummary, 'newBehaviours' | 'hasNewSites'> {
     const isNew = (hash: number) => !this.seen.has(hash);
     const atSites = sites?.flatMap(({ site, trials: [kills, losses] }) => {
+      if (isOfRecovery(site)) return [];
       const hash = [...site.id].reduce((sum, char) => mix(sum, char.charCodeAt(0)), 0);
       return kills || losses ? [hash, mix(hash, 1)] : [hash];
     });

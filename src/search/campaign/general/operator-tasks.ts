@@ -46,18 +46,18 @@ function operationsIn({ test: { operations = [] }, deployment, nodes, avoided }:
     .filter((name) => nodes > 1 || !deployment.maintenance?.[name]?.needsPeers);
 }
 
-/** Routine membership changes, or changes with partitions at their steps. Yields no nemesis if the cluster cannot spare a node. */
-export function memberChanges(style: 'routine' | 'splits' | 'quorums'): NemesisDraw {
+/** Routine membership changes, changes with partitions at their steps, or a removal that nobody repeats. Yields no nemesis if the cluster cannot spare a node. */
+export function memberChanges(style: 'routine' | 'splits' | 'quorums' | 'abandon'): NemesisDraw {
   return (run) => {
     const { random, deployment, model, isBroad } = run;
     if (run.test.memberRules === undefined || isCompare(run)) return [];
     const changes = deployment.members!;
     const nodes = largestGroupOf(deployment, run.nodes, (group) => group.mayChangeMembers);
     const spare = nodes - minMembersOf(changes, nodes);
-    if (spare < 1) return [];
+    if (spare < 1 || (style === 'abandon' && changes.keepsRunning === false)) return [];
     const routine = ['replace', ...(nodes >= 3 ? ['rolling'] : []), ...(spare >= 2 ? ['shrink'] : [])];
     const partitions = style !== 'routine' && nodes >= 3 && model.network !== 'reliable';
-    const aimed = style === 'quorums' ? [style] : ['split', 'isolated-leader'];
+    const aimed = style === 'splits' ? ['split', 'isolated-leader'] : [style];
     return permitted('membership', run, {
       // A run has only a few episodes, so it usually concentrates on two kinds.
       kinds: partitions ? aimed : random.shuffle(routine).slice(0, isBroad ? undefined : 2),

@@ -1,6 +1,7 @@
 // The nemeses of the scenarios that need more than a few lines.
 
 import { TARGETS } from '../../../../nemeses/shared/targets.ts';
+import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import { MINUTE } from '../../../core/world/nanos.ts';
 import { rolesIn } from '../../../core/world/topology.ts';
 import {
@@ -13,7 +14,11 @@ import {
   permitted,
   time,
   varied,
+  withinModel,
 } from './fault-setting.ts';
+import { ingredient } from './ingredients.ts';
+import { memberChanges } from './operator-tasks.ts';
+import { isCluster, largestGroupOf, topologyAt } from './subject.ts';
 
 /** One series of leaders that lasts for the whole run. */
 export function churn(early: number, strikes: readonly string[]): NemesisDraw {
@@ -30,14 +35,29 @@ export function churn(early: number, strikes: readonly string[]): NemesisDraw {
   };
 }
 
-/** A node falls behind, and then catches up. */
-export function lag(catchUp: 'interrupted' | 'uninterrupted'): NemesisDraw {
+/** Only elections and restarts depend on the size of the cluster, so a large cluster leaves the other recoveries to small clusters. */
+export function recoveries(run: FaultSetting): NemesisSpec[] {
+  const { test, deployment, nodes, avoided } = run;
+  const isLarge = largestGroupOf(deployment, nodes) >= 5;
+  const mayJoin =
+    memberChanges('routine')(run).length > 0 && deployment.roles === undefined && isCluster(nodes);
+  const of = [
+    ...['vote', 'election', 'restart'],
+    ...(isLarge ? [] : ['catch-up', 'snapshot', 'transfer', 'backlog']),
+    ...(mayJoin && !isLarge ? ['join'] : []),
+  ];
+  const maintenance =
+    test.operations?.length && !test.operations.some((name) => avoided.has(ingredient('operation', name)));
+  const kinds = ['power-loss', 'kill', 'eio', 'stall'];
+  return permitted('recoveries', run, { of, kinds, maintenance: Boolean(maintenance) });
+}
+
+/** A node falls behind, and then catches up. If the model or the avoided faults rule out restarts, the other nodes keep running. */
+export function lag(interruptions: readonly string[]): NemesisDraw {
   return (run) => {
-    const crashes = ['kill-leader', 'kill-node', 'rotate'];
-    const all = run.test.operations?.length ? [...crashes, 'maintenance'] : crashes;
-    const choices = catchUp === 'interrupted' ? [all, crashes] : [['none']];
+    const possible = interruptions.filter((name) => name !== 'maintenance' || run.test.operations?.length);
     const pace = { duration: time(run, 'recovery'), interval: time(run, 'pause') };
-    return [...choices.map((interruptions) => ({ interruptions })), { interruptions: ['none'], restart: 0 }]
+    return [{ interruptions: possible }, { interruptions: ['none'], restart: 0 }]
       .flatMap((choice) =>
         permitted('lag', run, { kinds: ['partition', 'pause', 'kill'], ...choice, ...pace }),
       )
@@ -69,6 +89,30 @@ export function pausedLeaders(run: FaultSetting) {
 export function deposedLeaders(run: FaultSetting) {
   const pace = { interval: failovers(run, 1 / 4, 1), duration: '0ms' };
   return permitted('churn', run, { kinds: ['pause', 'isolate', 'kill'], early: 0, slow: ['none'], ...pace });
+}
+
+/**
+ * Slow links to the clients keep more requests in flight. Resets of only one link leave the damage on the other connections, which a
+ * reset of all links would repair.
+ */
+export function linksUnderLoad(run: FaultSetting): NemesisSpec[] {
+  const { random, deployment, nodes, timeLimit } = run;
+  const how = random.pick(['healthy', 'healthy', 'slow clients', 'one link']);
+  if (how === 'healthy') return [];
+  if (how === 'slow clients')
+    return withinModel('packet', run, {
+      between: 'clients',
+      kinds: ['delay'],
+      targets: ['all'],
+      delay: failovers(run, 1 / 64, 1 / 8),
+      interval: time(run, 'brief'),
+      duration: milliseconds(timeLimit),
+    });
+  const between = random.shuffle(random.pick(topologyAt(deployment, nodes)).nodes).slice(0, 2);
+  if (between.length < 2) return [];
+  return withinModel('reconnect', run, { interval: failovers(run, 1 / 8, 1 / 2), duration: '0ms' }).map(
+    ({ name, parameters }) => ({ name, parameters: { ...parameters, between: between.join('/') } }),
+  );
 }
 
 /** A node misses some changes, and returns only after tombstones, sessions and buffers for it may have expired. */

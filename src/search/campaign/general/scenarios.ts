@@ -12,7 +12,9 @@ import {
   corruption,
   deposedLeaders,
   lag,
+  linksUnderLoad,
   pausedLeaders,
+  recoveries,
   trialsAtSites,
 } from './scenario-nemeses.ts';
 import {
@@ -52,6 +54,8 @@ export interface Scenario extends Faults {
 /** The scenario that has only a random set of fault types. */
 export const SWARM = 'swarm';
 
+export const RECOVERIES = 'recoveries';
+
 export const FAILOVERS = 'failovers under load';
 
 /** The scenario whose runs start in the previous release. */
@@ -76,6 +80,18 @@ const removesNodes = (other: string): boolean => other === 'membership' || other
 export const SCENARIOS: readonly Scenario[] = [
   { name: SWARM, ...REPLICATION, weight: 20 },
   {
+    // Mature systems survive single faults. Other faults would change the steps, or cure the damage before it matters.
+    name: RECOVERIES,
+    label: 'faults during recoveries',
+    ...REPLICATION,
+    weight: ({ sizes }) => (sizes.some(isCluster) ? 48 : 12),
+    singleNode: 1 / 8,
+    failovers: 48,
+    load: 'requested',
+    excludes: (other) => other !== 'maintenance',
+    draw: recoveries,
+  },
+  {
     name: 'churn',
     label: 'repeated loss of the leader',
     ...REPLICATION,
@@ -97,12 +113,16 @@ export const SCENARIOS: readonly Scenario[] = [
     // Unlike in churn, each leader serves the load for a while, so that it fails with requests in flight.
     name: FAILOVERS,
     ...REPLICATION,
-    weight: 24,
+    weight: 20,
     failovers: 16,
     load: 'steady',
     needsCluster: true,
     applies: mayHaveLeader,
-    draw: inTurn(pausedLeaders, deposedLeaders),
+    favours: { 'late requests': 1 / 4 },
+    draw: (run) => {
+      const leaders = inTurn(pausedLeaders, deposedLeaders)(run);
+      return leaders.length === 0 ? [] : [...leaders, ...linksUnderLoad(run)];
+    },
   },
   {
     // Without a leader, both sides accept conflicting writes, and partial partitions let an update overtake its dependencies.
@@ -128,7 +148,12 @@ export const SCENARIOS: readonly Scenario[] = [
     failovers: 24,
     needsCluster: true,
     favours: { maintenance: 1 / 2 },
-    draw: inTurn(memberChanges('quorums'), memberChanges('routine'), memberChanges('splits')),
+    draw: inTurn(
+      memberChanges('quorums'),
+      memberChanges('routine'),
+      memberChanges('splits'),
+      memberChanges('abandon'),
+    ),
   },
   {
     name: 'partitions between roles',
@@ -146,14 +171,14 @@ export const SCENARIOS: readonly Scenario[] = [
     draw: singleProcesses,
   },
   {
-    // Only a node that has fallen behind reaches the code for catching up.
+    // A node catches up under load, from peers that have restarted meanwhile.
     name: 'lag',
     group: 'replication',
     weight: ({ test }) => (isWeaklyConsistent(test) ? 2 : 4),
     seconds: 14,
     needsCluster: true,
     favours: { maintenance: 1 / 2 },
-    draw: inTurn(lag('interrupted'), lag('interrupted'), lag('uninterrupted')),
+    draw: inTurn(lag(['maintenance', 'kill-leader']), lag(['none'])),
   },
   {
     // Expiry matters most without a leader. Idle minutes are expensive with heartbeats, and more so with other faults.
