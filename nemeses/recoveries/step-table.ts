@@ -10,7 +10,7 @@ const MAX_STEPS: StepCounts = { sync: 12, rename: 4, send: 4 };
 /** Exceeds every other part of a score, so that no combination is repeated while another is untried. */
 const REPEAT_SCORE = 64;
 
-/** What follows a strike: the pivot meets the nodes of its recovery again, or only those that have missed it. */
+/** The nodes that the pivot meets after a strike: the nodes of its recovery, or only the nodes that have missed it. */
 export type Continuation = 'same half' | 'other half';
 
 export interface Choice {

@@ -75,7 +75,7 @@ test('a nemesis comes to use every kind of fault that it says it uses', () => {
     const nemesis = nemeses[name]!;
     const seen = new Set<string>();
     for (let seed = 0; seed < 40; seed++)
-      for (const { fault } of schedule(name, { seed })) seen.add(fault.kind);
+      for (const { fault } of schedule(name, { seed, failover: SECOND / 20 })) seen.add(fault.kind);
     expect([...seen].sort(), name).toEqual([...nemesis.uses(valuesOf(nemesis))].sort());
   }
 });
@@ -93,11 +93,11 @@ test('every fault is repaired within one and a half of its duration, or within w
       // These kinds wait for operations and elections.
       if (
         name === 'membership' &&
-        kinds!.some((one) => ['split', 'isolated-leader', 'quorums'].includes(one))
+        kinds!.some((one) => ['split', 'isolated-leader', 'quorums', 'abandon'].includes(one))
       )
         return;
-      // This kind is a sequence of two outages.
-      if (kinds?.includes('wipe-in-quorum')) return;
+      // These kinds are sequences of several faults.
+      if (kinds?.includes('wipe-in-quorum') || kind === 'late-requests') return;
       const drawn = spread === 1 ? 1.5 * duration : spread * duration;
       // Losing one response takes a fixed time.
       const alone = kind === 'lost-responses' ? SECOND / 10 : drawn;

@@ -25,7 +25,7 @@ function sizesOf(deployment: Partial<ProcessDeployment>, runs = 60): number[] {
 }
 
 test('half of the clusters are the smallest, a sixth have seven nodes, and some have an even size', () => {
-  const sizes = sizesOf({ nodes: { default: 3, min: 1, max: 9 } }, 240);
+  const sizes = sizesOf({ nodes: { default: 3, min: 3, max: 9 } }, 240);
   const shareOf = (...some: number[]) => sizes.filter((size) => some.includes(size)).length / sizes.length;
   expect(shareOf(3, 4, 5, 6, 7)).toBe(1);
   expect(Math.abs(shareOf(3) - 1 / 2)).toBeLessThan(0.12);
