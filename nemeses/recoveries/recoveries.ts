@@ -31,7 +31,7 @@ const parameters = {
   maintenance: {
     type: 'boolean',
     default: false,
-    about: 'whether a maintenance operation may precede a catch-up',
+    about: 'whether maintenance operations may precede a catch-up',
   },
   ...PACE,
   interval: { ...PACE.interval, default: SECOND / 10 },

@@ -6,6 +6,8 @@ import type { ClusterView, Repair, Steps } from '../shared/cluster-view.ts';
 import { isolateGroup, split } from '../shared/grudges.ts';
 import type { Script } from '../shared/script.ts';
 
+const MAX_OPERATIONS = 4;
+
 export interface TrialOptions {
   readonly cluster: ClusterView;
   readonly leader: NodeId;
@@ -99,12 +101,14 @@ export class Trial {
     return this.cluster.cut(split([[a], [b]]), 'drop');
   }
 
-  /** Usually runs one maintenance operation, which may compact the node's log. */
+  /** Runs some maintenance operations, which may compact the node's log. */
   *maintain(node: NodeId): Script {
-    const { operations } = this.options;
-    if (operations.length === 0 || this.random.chance(1 / 4)) return;
-    yield { kind: 'maintenance/run', node, operation: this.random.pick(operations) };
-    yield { wait: this.cluster.time(1 / 8, 1 / 2) };
+    const { cluster, random } = this;
+    for (const operation of random.shuffle(this.options.operations).slice(0, MAX_OPERATIONS)) {
+      if (random.chance(1 / 4)) continue;
+      yield { kind: 'maintenance/run', node, operation };
+      yield { wait: cluster.time(1 / 16, 1 / 4) };
+    }
   }
 
   private keepAway(node: NodeId, repair: Repair): void {
