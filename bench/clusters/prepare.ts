@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
+  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -59,7 +60,7 @@ export function upgradeArguments(checkout: string, subject: Subject): string[] {
 
 function filesIn(from: string, to: string): [path: string, text: string][] {
   return readdirSync(from)
-    .filter((name) => /(?<!_test)\.(go|py|mjs|c|schema)$/.test(name))
+    .filter((name) => /(?<!_test)\.(go|py|mjs|c|schema|rs|toml|mod|sum)$/.test(name))
     .map((name) => [join(to, name), readFileSync(join(from, name), 'utf8')]);
 }
 
@@ -69,16 +70,26 @@ function build(files: ReadonlyMap<string, string>, cwd: string): void {
     writeFileSync(join(cwd, path), text);
   }
   if (files.has('kv.go')) {
-    const env = { ...process.env, GO111MODULE: 'off', GOPATH: `${cwd}:${GOPATH}` };
+    const debian = { GO111MODULE: 'off', GOPATH: `${cwd}:${GOPATH}` };
+    const env = { ...process.env, ...(files.has('go.mod') ? { GO111MODULE: 'on' } : debian) };
     const main = readdirSync(cwd).filter((name) => name.endsWith('.go'));
     execFileSync('go', ['build', '-ldflags=-w', '-o', 'kv', ...main], { cwd, env });
   }
+  if (files.has('Cargo.toml')) buildWithCargo(cwd);
   if (files.has('lr.c')) execFileSync('cc', ['-O1', 'lr.c', '-o', 'lr', '-lraft', '-luv'], { cwd });
   // Otherwise each start of a node would compile the library, which the installed copy does not need to do.
   if (files.has('kv.py'))
     execFileSync('/usr/bin/python3', ['-m', 'compileall', '-q', '--invalidation-mode=unchecked-hash', '.'], {
       cwd,
     });
+}
+
+/** Cargo 1.91 and newer share the compiled dependencies between builds. */
+function buildWithCargo(cwd: string): void {
+  const env = { ...process.env, CARGO_BUILD_BUILD_DIR: join(CACHE, 'cargo') };
+  execFileSync('cargo', ['build', '--release', '--quiet', '--target-dir', 'target'], { cwd, env });
+  copyFileSync(join(cwd, 'target/release/kv'), join(cwd, 'kv'));
+  rmSync(join(cwd, 'target'), { recursive: true });
 }
 
 /** Fills a directory once for each key. Concurrent benchmarks never see an incomplete directory. */

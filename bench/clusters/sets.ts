@@ -48,6 +48,8 @@ export interface Row {
   readonly mutant?: Mutant;
   /** The arguments of a `momus test` that runs instead of the campaign. */
   readonly plain?: readonly string[];
+  /** The default number of starting seeds, if it is not that of the set. */
+  readonly trials?: number;
 }
 
 function rowsOf(set: SetName, budget: number, mutants: readonly Mutant[]): Row[] {
@@ -55,10 +57,13 @@ function rowsOf(set: SetName, budget: number, mutants: readonly Mutant[]): Row[]
 }
 
 export const ROWS: readonly Row[] = [
-  ...REAL_SYSTEMS.flatMap(({ subject, plain }): Row[] => [
-    { set: 'real', name: `real-${subject.name}`, budget: 300, subject },
-    { set: 'real', name: `plain-${subject.name}`, budget: 300, subject, plain },
-  ]),
+  ...REAL_SYSTEMS.flatMap(({ subject, plain, hasRareBugs }): Row[] => {
+    const budget = hasRareBugs ? 600 : 300;
+    return [
+      { set: 'real', name: `real-${subject.name}`, budget, subject, trials: hasRareBugs ? 3 : 2 },
+      { set: 'real', name: `plain-${subject.name}`, budget, subject, plain },
+    ];
+  }),
   ...[PATRONI, SEAWEEDFS, ETCD, HASHICORP_RAFT, EXAMPLE].map(
     (subject): Row => ({ set: 'cost', name: `cost-${subject.name}`, budget: 0, subject }),
   ),
@@ -81,9 +86,8 @@ export const ROWS: readonly Row[] = [
 ];
 
 /** The default number of starting seeds. */
-export function trialsOf({ set, plain }: Row): number {
-  if (set === 'real') return plain ? 1 : 2;
-  return TUNED.includes(set) ? 3 : 1;
+export function trialsOf({ set, trials }: Row): number {
+  return trials ?? (TUNED.includes(set) ? 3 : 1);
 }
 
 /** Selects rows by their names or the names of their sets. No names select all rows. */

@@ -43,6 +43,23 @@ export const HASHICORP_RAFT: Subject = {
   },
 };
 
+/** The same server on a release from the Go module proxy. */
+export const HASHICORP_RAFT_1_7_3: Subject = {
+  name: 'hashicorp-raft-1.7.3',
+  sources: ['servers/hashicorp-raft', 'servers/hashicorp-raft-1.7.3'],
+  module: 'caught-up.mjs',
+};
+
+/** The server on one release of openraft. */
+export function openraft(version: string): Subject {
+  return {
+    name: `openraft-${version}`,
+    sources: ['servers/openraft'],
+    module: 'kv.mjs',
+    edits: [{ file: 'Cargo.toml', find: /(?<=openraft = \{ version = "=)[\d.]+/, replace: version }],
+  };
+}
+
 /** Crashes in most runs of a campaign: a setting or a maintenance operation triggers a snapshot. */
 export const CRASHING_RAFT: Subject = {
   ...HASHICORP_RAFT,

@@ -5,7 +5,7 @@ import { BUGS, PAIRS, selectPairs } from '../../bench/clusters/nights/bugs.ts';
 import { tableOf } from '../../bench/clusters/nights/table.ts';
 import { sourcesOf } from '../../bench/clusters/prepare.ts';
 import { bugsIn, untriagedIn } from '../../bench/clusters/real/results.ts';
-import { selectRows } from '../../bench/clusters/sets.ts';
+import { selectRows, trialsOf } from '../../bench/clusters/sets.ts';
 import { NONLINEARIZABLE } from '../../bench/clusters/subjects.ts';
 
 const GO = 'func (s *S) a() {\nLOOP:\n\tx = 1\n}\n\nfunc b() {\n\tx = 1\n}\n';
@@ -73,6 +73,42 @@ test('a real bug counts once, at its first failure within the budget, and other 
   ]);
   expect(untriagedIn(result).map(({ run }) => run)).toEqual(['new']);
 });
+
+const DISAGREEMENT = 'disagreement: n1 and n7 disagree on "log entry" 13';
+const GAP = 'forbidden-line: n2 logged a forbidden line ("log gap") at 1.917 s';
+const BEHIND = 'never-caught-up: n1 never caught up: caughtUp still returned false.';
+const PURGED = 'never-caught-up: caughtUp still failed with "Error: the leader has purged its whole log".';
+
+test.each([
+  ['openraft-0.9.24', 7, [DISAGREEMENT], 'network/cut', ['#1802']],
+  ['openraft-0.9.24', 5, [DISAGREEMENT], 'network/cut', []],
+  ['openraft-0.9.24', 7, [DISAGREEMENT, GAP], 'network/cut', ['a deposed leader']],
+  ['openraft-0.9.24', 3, [PURGED], 'process/kill', ['81e304b5']],
+  ['openraft-0.9.24', 3, [BEHIND], 'process/kill', []],
+  ['openraft-0.9.24', 3, ['stale: x'], 'disk/lose-unsynced', []],
+  ['openraft-0.9.10', 3, ['stale: x'], 'disk/lose-unsynced', ['30cdf5fb']],
+  ['openraft-0.9.10', 3, ['stale: x'], 'network/cut', []],
+  ['openraft-0.9.10', 7, ['stale: x', 'lost: x'], 'process/kill', ['#1802']],
+  ['openraft-0.9.26', 7, [DISAGREEMENT, PURGED, 'stale: x'], 'process/kill', []],
+  ['hashicorp-raft-1.7.3', 3, [BEHIND], 'disk/eio', ['#612']],
+  ['hashicorp-raft-1.7.3', 3, [BEHIND, 'livelock: x'], 'disk/eio', ['#697']],
+])('on %s with %i nodes, %j after %s counts as %j', (system, nodes, texts, fault, expected) => {
+  const anomalies = texts.map((text) => ({ text, faults: [fault] }));
+  const failures = [{ run: 'r', seconds: 1, workload: 'set', nodes, anomalies }];
+  const bugs = bugsIn({ row: selectRows([`real-${system}`])[0]!, failures });
+  expect([...bugs.keys()].map(({ name }) => name)).toEqual(
+    expected.map((start) => expect.stringContaining(start)),
+  );
+});
+
+test.each(['0.9.10', '0.9.24', '0.9.26'])(
+  'openraft %s is pinned, and gets three trials of 600 s',
+  (version) => {
+    const row = selectRows([`real-openraft-${version}`])[0]!;
+    expect(sourcesOf(row.subject, []).get('Cargo.toml')).toContain(`openraft = { version = "=${version}"`);
+    expect([row.budget, trialsOf(row)]).toEqual([600, 3]);
+  },
+);
 
 test('the two bugs of each pair of nights can be planted together', () => {
   for (const { first, seconds, subject } of PAIRS)

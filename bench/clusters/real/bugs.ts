@@ -15,6 +15,38 @@ const MEMBERSHIP = /^members\//;
 const of = (system: string, signatures: Readonly<Record<string, Signature>>): RealBug[] =>
   Object.entries(signatures).map(([name, signature]) => ({ system, name, signature }));
 
+/** The server reports a gap in its log. A gap can cause any other symptom, so it excludes the other bugs. */
+const LOG_GAP = /^forbidden-line: .*"log gap"/;
+const STALE = /^(stale|stale-read|invisible-write):/;
+const DIVERGED = /^(disagreement: .*"log entry"|(lost|missing|nonlinearizable|false-mismatch|cas-cycle):)/;
+
+const OPENRAFT_0_9_26 = { 'a deposed leader skips the entries that it has purged': { anomaly: LOG_GAP } };
+const OPENRAFT_0_9_24 = {
+  '#1802: an entry is committed without a quorum': { anomaly: DIVERGED, nodes: 7, unless: LOG_GAP },
+  '81e304b5: a follower gets no snapshot from a leader with a fully purged log': {
+    anomaly: /^never-caught-up: .*purged its whole log/,
+    unless: LOG_GAP,
+  },
+  ...OPENRAFT_0_9_26,
+};
+const OPENRAFT_0_9_10 = {
+  "30cdf5fb: a restarted leader has lost its term's blank entry, and serves stale reads": {
+    anomaly: STALE,
+    faults: [/^(process\/kill|disk\/)/],
+    // A commit without a quorum can cause stale reads too.
+    unless: new RegExp(`${LOG_GAP.source}|^lost:`),
+  },
+  ...OPENRAFT_0_9_24,
+};
+
+/** The bugs of both releases. */
+const HASHICORP_RAFT = {
+  'panic after a follower installs an older snapshot': { anomaly: /panic: log not found/ },
+  '#697: a follower installs the same snapshot endlessly': { anomaly: /^livelock/ },
+  'VerifyLeader succeeds on a former leader': { anomaly: /^stale/ },
+  'no request succeeds again': { anomaly: /^never-recovered/ },
+};
+
 /** Offsets are those of the amd64 packages of Debian 12. */
 export const REAL_BUGS: readonly RealBug[] = [
   ...of('libraft', {
@@ -81,12 +113,18 @@ export const REAL_BUGS: readonly RealBug[] = [
     'the masters elect no leader again': { anomaly: /^unresponsive: (master|volume)/ },
     'the masters stop with different topology IDs': { anomaly: /^crashed: master/ },
   }),
-  ...of('hashicorp-raft', {
-    'panic after a follower installs an older snapshot': { anomaly: /panic: log not found/ },
-    '#697: a follower installs the same snapshot endlessly': { anomaly: /^livelock/ },
-    'VerifyLeader succeeds on a former leader': { anomaly: /^stale/ },
-    'no request succeeds again': { anomaly: /^never-recovered/ },
+  ...of('hashicorp-raft', HASHICORP_RAFT),
+  ...of('hashicorp-raft-1.7.3', {
+    '#612: replication to a follower stops after it rejects a request': {
+      anomaly: /^never-caught-up: .*returned false/,
+      faults: [DISK_ERROR],
+      unless: /^(livelock|crashed|never-recovered)/,
+    },
+    ...HASHICORP_RAFT,
   }),
+  ...of('openraft-0.9.10', OPENRAFT_0_9_10),
+  ...of('openraft-0.9.24', OPENRAFT_0_9_24),
+  ...of('openraft-0.9.26', OPENRAFT_0_9_26),
   ...of('pysyncobj', {
     'no restart: the journal is empty after a power loss': { anomaly: /cannot mmap an empty file/ },
     'no restart: the journal is torn': { anomaly: /struct\.error: unpack requires/ },

@@ -1,10 +1,21 @@
-import { HASHICORP_RAFT, LIBRAFT, OPEN_VSWITCH, PYSYNCOBJ, SEAWEEDFS, type Subject } from '../subjects.ts';
+import {
+  HASHICORP_RAFT,
+  HASHICORP_RAFT_1_7_3,
+  LIBRAFT,
+  OPEN_VSWITCH,
+  openraft,
+  PYSYNCOBJ,
+  SEAWEEDFS,
+  type Subject,
+} from '../subjects.ts';
 
 /** An unmodified server with real bugs. */
 export interface RealSystem {
   readonly subject: Subject;
   /** The arguments of its plain test: the one `momus test` that a Jepsen user would write. */
   readonly plain: readonly string[];
+  /** Whether its bugs are rare, so that its campaign gets more time and more trials. */
+  readonly hasRareBugs?: boolean;
 }
 
 const BASIC = [
@@ -20,4 +31,11 @@ export const REAL_SYSTEMS: readonly RealSystem[] = [
   { subject: SEAWEEDFS, plain: BASIC },
   { subject: HASHICORP_RAFT, plain: [...BASIC, ...MAINTENANCE] },
   { subject: PYSYNCOBJ, plain: [...BASIC, ...MAINTENANCE] },
+  { subject: HASHICORP_RAFT_1_7_3, plain: [...BASIC, ...MAINTENANCE], hasRareBugs: true },
+  // 0.9.26 is the control: it has the fixes of the published bugs.
+  ...['0.9.10', '0.9.24', '0.9.26'].map((version) => ({
+    subject: openraft(version),
+    plain: [...BASIC, ...MEMBERSHIP, ...MAINTENANCE],
+    hasRareBugs: true,
+  })),
 ];
