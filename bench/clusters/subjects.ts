@@ -43,7 +43,7 @@ export const HASHICORP_RAFT: Subject = {
   },
 };
 
-/** The same server on a release from the Go module proxy. */
+/** The server of `HASHICORP_RAFT`, on a release from the Go module proxy. */
 export const HASHICORP_RAFT_1_7_3: Subject = {
   name: 'hashicorp-raft-1.7.3',
   sources: ['servers/hashicorp-raft', 'servers/hashicorp-raft-1.7.3'],

@@ -73,6 +73,9 @@ export const NOTHING_READ = 'no read succeeded';
 /** The start of the description of `pending-work` if the test had verified something, so that the work is probably a client's loop. */
 export const AFTER_CHECKS = 'after its checks, ';
 
+/** A part of the description of `unchecked-guarantee` if only other workloads or faults of a campaign could check the guarantee. */
+export const NO_RUN_CHECKED = 'but no run checked it';
+
 /** Returns the group of a blind spot, or null for a detail. */
 export function groupOf({
   name,
@@ -84,6 +87,7 @@ export function groupOf({
   const kind = name.split(':')[0]!;
   if (kind === 'unreached' && text.endsWith(NEVER_CHECKED)) return 'nothing-checked';
   if (kind === 'unverified-writes' && text.startsWith(NOTHING_READ)) return 'nothing-checked';
+  if (kind === 'unchecked-guarantee' && text.includes(NO_RUN_CHECKED)) return 'incomplete-search';
   if (kind === 'pending-work' && text.startsWith(AFTER_CHECKS)) return null;
   if (/^ineffective-fault:(maintenance\/(upgrade|procedure)|sabotage)/.test(name)) return 'no-fault';
   return Object.hasOwn(BLIND_SPOT_KINDS, kind) ? BLIND_SPOT_KINDS[kind as BlindSpotKind].group : null;

@@ -94,10 +94,16 @@ function healedAt({ kind, node, to, end }: FaultSpan, history: History): Nanos {
   return end;
 }
 
-/** False for a fault whose completion or repair reports that it hit nothing: no process, no file, or no packet. */
-export function hadEffect({ kind, from, to, part }: FaultSpan, history: History): boolean {
+/** The completion of a fault that found no process or file to hit. Undefined for all other faults. */
+export function missOf({ from }: FaultSpan, history: History): string | undefined {
   const result = history.pair[from]! < 0 ? undefined : history.value(history.pair[from]!);
-  if (result === 'was dead' || result === 'no such file' || result === 'no such process') return false;
+  return ['was dead', 'no such file', 'no such process'].find((miss) => miss === result);
+}
+
+/** False for a fault whose completion or repair reports that it hit nothing: no process, no file, or no packet. */
+export function hadEffect(span: FaultSpan, history: History): boolean {
+  const { kind, to, part } = span;
+  if (missOf(span, history) !== undefined) return false;
   const repair =
     kind === 'network/cut' && part === undefined && to < history.length ? history.value(to) : undefined;
   return (repair as { readonly lostToCuts?: number } | null | undefined)?.lostToCuts !== 0;

@@ -5,11 +5,11 @@ import { withWholeHistoryIndices } from '../renumbered.ts';
 import { type Intervals, intervalsOf } from './intervals.ts';
 import { screenModel } from './model-screen.ts';
 import { type ModelName, namedModel } from './models/named.ts';
-import { withNullRejection } from './null-rejection.ts';
 import { screenRegisters } from './register/screen.ts';
 import type { ScreeningResults } from './screened.ts';
 import { searchAll } from './search/schedule.ts';
 import { type OwnModel, withModelDefaults } from './user-model.ts';
+import { withVacuousModel } from './vacuous-model.ts';
 
 /** Options of `linearizable`. */
 export interface LinearizableOptions<S = unknown> {
@@ -51,7 +51,7 @@ export function linearizable<S = unknown>({
           : screenModel(intervals, withModelDefaults(chosen, history));
       const compared = comparedIn(intervals, typeof model === 'string' ? UPDATES : []);
       const verdict = { ...conclude(intervals, screened, budget), compared };
-      return typeof model === 'string' ? verdict : withNullRejection(verdict, model, history);
+      return typeof model === 'string' ? verdict : withVacuousModel(verdict, model, history);
     },
     online() {
       return new PeriodicChecker(this, 'key');

@@ -8,8 +8,8 @@ import type { Budget, Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { joined, phrase } from '../history/phrase.ts';
 import { type ModelName, namedModel } from '../linearizable/models/named.ts';
-import { withNullRejection } from '../linearizable/null-rejection.ts';
 import { type OwnModel, withModelDefaults } from '../linearizable/user-model.ts';
+import { withVacuousModel } from '../linearizable/vacuous-model.ts';
 import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { illegalCore } from './core.ts';
 import { findInterleaving } from './interleaving.ts';
@@ -64,7 +64,7 @@ function sequentialObjects<S>(model: OwnModel<S>, isOwn: boolean): Checker {
     selectsValues: isOwn,
     check(history, { budget }) {
       const verdict = checkWithModel(history, withModelDefaults(model, history), budget);
-      return isOwn ? withNullRejection(verdict, model, history) : verdict;
+      return isOwn ? withVacuousModel(verdict, model, history) : verdict;
     },
   };
 }

@@ -27,7 +27,13 @@ export interface CampaignRecord {
   /** Set for the general campaign of a server, in which each kind of anomaly counts as a separate failure. */
   readonly isGeneral?: true;
   /** For a general campaign, the names of all that it could draw. */
-  readonly plan?: { readonly cards: readonly string[]; readonly pairs: readonly string[] } | undefined;
+  readonly plan?:
+    | {
+        readonly cards: readonly string[];
+        readonly pairs: readonly string[];
+        readonly sizes?: readonly number[] | undefined;
+      }
+    | undefined;
   /** The coverage of each system's sites when the record was written. */
   readonly sites?: Readonly<Record<string, unknown>> | undefined;
   /** The total number of runs. Absent if it depends on their results. */

@@ -40,7 +40,8 @@ export function historyWith(...operations: readonly StoryOp[]): History {
     const argument = op.argument ?? null;
     events.push({ ...common, time: from * MS, type: 'invoke', value: argument });
     if (outcome === 'none') return;
-    const value = outcome === 'ok' ? (op.result === undefined ? argument : op.result) : argument;
+    const hasResult = op.result !== undefined && (outcome === 'ok' || op.process === 'nemesis');
+    const value = hasResult ? op.result : argument;
     const error = op.error === undefined ? {} : { error: op.error };
     const by = op.answeredBy === undefined ? {} : { node: op.answeredBy };
     events.push({ ...common, ...by, time: to * MS, type: outcome, value, ...error });

@@ -43,6 +43,9 @@ describe.each(RELEASES.filter((release) => existsSync(join(STORES, release, 'kno
           // The changelog's upgrade step, for runs without a recovery period.
           if (name === 'small')
             appendFileSync(join(project, campaign), 'accept: { nothing-checked: only safety }\n');
+          // This test pauses a host without processes.
+          if (name === 'written')
+            appendFileSync(join(project, campaign), 'accept: { no-fault: only power losses }\n');
           const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
           const { code, text } = await textAt(project, 'campaign', campaign, ...flags);
           expect(code, text).toBe(0);

@@ -53,16 +53,19 @@ export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): s
   ].join('\n');
 }
 
-/** The blind spots of the whole campaign. In a general campaign, all gaps share one entry, and so do all guarantees. */
+/** The blind spots of the whole campaign. In a general campaign, all gaps and guarantees share one entry. */
 function mergedSpots(run: CampaignRun): BlindSpot[] {
   const spots = run.tally.coverage.blindSpotsOf(...run.tally.specs.values());
   if (!run.isGeneral) return spots;
   const gaps = run.tally.coverage.gaps();
   const guarantees = spots.filter(({ name }) => name.startsWith(GUARANTEE));
   const unchecked = guarantees.map(({ name }) => name.slice(GUARANTEE.length + 1)).join(', ');
+  const untested = [
+    ...describeGaps(gaps),
+    ...(unchecked ? [`the guarantee${guarantees.length > 1 ? 's' : ''} ${unchecked}`] : []),
+  ];
   return [
-    ...(gaps.length > 0 ? [{ name: 'untested', text: `not tested: ${describeGaps(gaps).join('; ')}` }] : []),
-    ...(unchecked ? [{ name: GUARANTEE, text: `declared, but not checked: ${unchecked}` }] : []),
+    ...(untested.length > 0 ? [{ name: 'untested', text: `not tested: ${untested.join('; ')}` }] : []),
     ...spots.filter((spot) => !guarantees.includes(spot) && gaps.every(({ name }) => name !== spot.name)),
   ];
 }

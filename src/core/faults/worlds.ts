@@ -3,7 +3,7 @@ import { type FaultInjector, type FaultKind, KINDS } from './kinds.ts';
 
 /** Why a system does not support membership faults. */
 export const FIXED_MEMBERS =
-  'the nodes of this system neither join nor leave; those of raft, etcd and zookeeper do';
+  'the nodes of this system neither join nor leave; a server module that declares `members` can, and so can raft, etcd and zookeeper';
 
 /** Why maintenance faults are not supported unless Momus started the servers from a deployment. */
 export const NO_MAINTENANCE = 'maintenance needs a system of real servers, such as etcd';

@@ -2,6 +2,7 @@ import type { Checker } from '../../../checkers/checker.ts';
 import { asksForEvents, NO_EVENTS } from '../../../nemeses/shared/events.ts';
 import type { Workload, WorkloadOptions } from '../../../workloads/shared/workload.ts';
 import type { NodeId } from '../faults/fault.ts';
+import { counted } from '../text/counts.ts';
 import { type Deployed, deploy } from '../world/deploy.ts';
 import { asksForRecovery, type Promised, promisesInTime } from '../world/liveness.ts';
 import type { MaintenanceRules } from '../world/maintenance-rules.ts';
@@ -398,8 +399,8 @@ function rejectNodes(
   if (deployment?.nodes === undefined) return;
   const { min, max } = deployment.nodes;
   if (nodes < min || nodes > max) {
-    const range = min === max ? `${min}` : `${min} to ${max}`;
-    mistakes.add(['nodes'], `${system.name} runs on ${range} nodes, not on ${nodes}`);
+    const range = min === max ? counted(min, 'node') : `${min} to ${max} nodes`;
+    mistakes.add(['nodes'], `${system.name} runs on ${range}, not on ${nodes}`);
   }
 }
 

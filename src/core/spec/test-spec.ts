@@ -105,7 +105,8 @@ export function isUnderSwarm({ nemeses }: TestSpec): boolean {
 
 /** Whether a test needs to know of each new leader at once. */
 export function tracksElections(spec: TestSpec): boolean {
-  return deposesLeaders(spec) || (spec.nemeses.length > 0 && spec.failover !== undefined);
+  const { nemeses, nodes, failover } = spec;
+  return (deposesLeaders(spec) && nodes > 1) || (nemeses.length > 0 && failover !== undefined);
 }
 
 /** Whether a nemesis follows the leaders, and leaves even a correct cluster without one for most of the run. */

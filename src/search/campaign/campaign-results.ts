@@ -78,7 +78,7 @@ export class CampaignResults {
       new Map([...this.tests].map(([id, test]) => [id, test.resolved.spec])),
       this.isGeneral,
       known,
-      this.isGeneral ? planOf(campaign.tests) : undefined,
+      this.isGeneral ? planOf(campaign) : undefined,
     );
     // Only the runs that begin in the previous release have this counter.
     for (const { scenarios, resolved } of campaign.tests)

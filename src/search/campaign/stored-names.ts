@@ -51,7 +51,7 @@ export interface RecordedResults {
 
 export function storedResults({ tests, plan, reductions, failedTrials }: RecordedResults) {
   return {
-    plan: plan && { cards: plan.faults, pairs: plan.pairs },
+    plan: plan && { cards: plan.faults, pairs: plan.pairs, sizes: plan.sizes },
     ...(reductions.length > 0 && {
       reductions: Object.fromEntries(reductions.map(([key, one]) => [key, storedReduction(one)])),
     }),
@@ -68,7 +68,7 @@ export function readResults({
 }: CampaignRecord): RecordedResults {
   return {
     tests: cells,
-    plan: plan && { faults: plan.cards, pairs: plan.pairs },
+    plan: plan && { faults: plan.cards, pairs: plan.pairs, sizes: plan.sizes },
     reductions: Object.entries(reductions as Readonly<Record<string, Reduction>>).map(([key, one]) => [
       key,
       one.original ? { ...one, original: readRun(one.original) } : one,

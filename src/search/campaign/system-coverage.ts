@@ -1,5 +1,6 @@
 import { blindSpot } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot } from '../../../checkers/checker.ts';
+import { NO_RUN_CHECKED } from '../../../checkers/glossary/blind-spots.ts';
 import { reasonFor, reasonForGroup } from '../../core/spec/accept.ts';
 import { mergeGuarantees } from '../../core/spec/blind-spots.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -65,7 +66,7 @@ export class SystemCoverage {
             : '';
         return blindSpot(
           `unchecked-guarantee:${name}`,
-          `${system} declares ${name}, but no run checked it${hint}`,
+          `${system} declares ${name}, ${NO_RUN_CHECKED}${hint}`,
         );
       });
   }

@@ -12,7 +12,7 @@ import { causesFromSummary } from '../findings/summary-causes.ts';
 import type { RunSummary } from './chunk.ts';
 import { Avoidance } from './general/avoidance.ts';
 import { DrawTally } from './general/draw-tally.ts';
-import { faultGaps, type Gap, type Plan, workloadGaps } from './general/gaps.ts';
+import { faultGaps, type Gap, type Plan, sizeGaps, workloadGaps } from './general/gaps.ts';
 import { Novelty } from './general/novelty.ts';
 import { NativeTally } from './native/native-tally.ts';
 import { SystemCoverage } from './system-coverage.ts';
@@ -143,6 +143,7 @@ export class Tally {
       [...this.specs].filter(([id]) => this.tests.get(id)!.runs > 0 === hasRun).map(([, spec]) => spec);
     return [
       ...faultGaps(this.draws.untestedIn(this.plan, struck), this.plan),
+      ...sizeGaps(this.plan, this.draws.sizes),
       ...workloadGaps(specsWith(false), specsWith(true)),
     ];
   }

@@ -12,3 +12,17 @@ test('a nemesis is idle if every fault that it tried has failed', () => {
   ]);
   expect(idleNemeses(historyWith(failed, step), clock)).toEqual([]);
 });
+
+test('a nemesis is idle if no fault found its process', () => {
+  const kill = [{ name: 'kill', kinds: new Set(['process/kill-one']) }];
+  const fault = {
+    process: 'nemesis',
+    f: 'process/kill-one',
+    argument: { node: 'n1', process: 'typo' },
+  } as const;
+  const missed = { ...fault, result: 'no such process' };
+  expect(idleNemeses(historyWith(missed), kill)).toMatchObject([
+    { text: 'the kill nemesis injected no fault: no such process' },
+  ]);
+  expect(idleNemeses(historyWith(missed, { ...fault, result: 'killed' }), kill)).toEqual([]);
+});

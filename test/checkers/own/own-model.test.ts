@@ -222,3 +222,22 @@ test('null is a legitimate state of a register and of a lock', () => {
   expect(check(linearizable({ model: lock }), locking)).toMatchObject({ valid: true, vacuous: [] });
   expect(check(linearizable({ model: register }), clearing)).toMatchObject({ valid: true, vacuous: [] });
 });
+
+test.each<[string, Step]>([
+  ['a pair, as in Porcupine', (n, { result }) => [result === Number(n) + 1, result]],
+  ['an error', (n, { result }) => (result === Number(n) + 1 ? result : new Error('wrong'))],
+  ['the state, for a field that does not exist', (n, op) => ('type' in op ? undefined : n)],
+])('a model that returns %s has checked nothing', (_, step) => {
+  const model = { init: () => 0, step } as typeof register;
+  expect(check(linearizable({ model }), historyWith(...takes)).vacuous).toEqual([
+    expect.stringContaining('accepted even impossible results'),
+  ]);
+});
+
+test.each<[string, Step]>([
+  ['a negative result', (n, { result }) => (Number(result) < 0 ? undefined : n)],
+  ['the hundredth operation', (n) => (Number(n) < 99 ? Number(n) + 1 : undefined)],
+])('a model that rejects only %s could have failed', (_, step) => {
+  const model = { init: () => 0, step } as typeof register;
+  expect(check(linearizable({ model }), historyWith(...takes))).toMatchObject({ valid: true, vacuous: [] });
+});

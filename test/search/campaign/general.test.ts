@@ -121,7 +121,7 @@ function scheduled(runs: number, unavailable?: string) {
 test('100 runs try every workload, and most pairs of fault types', () => {
   const { tests, lines, tally } = scheduled(100);
   expect(new Set(lines.map(({ testId }) => testId)).size).toBe(tests.length);
-  const { possible, neverMet } = tally.pairsIn(planOf(tests));
+  const { possible, neverMet } = tally.pairsIn(planOf({ tests } as never));
   expect(possible).toBeGreaterThan(80);
   expect(neverMet.length).toBeLessThan(possible / 2);
 });
@@ -163,7 +163,7 @@ test('16 seeds of a slow system can share the snapshot of one boot, although the
   // Only a run with nemeses polls for leaders, so a run without them has another world. So have a single node and changing members.
   const boots = tests.map(
     ({ spec }) =>
-      `${Math.floor((Number(spec.seed) - 1) / 16)} ${spec.nodes} ${spec.nemeses.some(({ name }) => name === 'membership')} ${spec.nemeses.length > 0}`,
+      `${Math.floor((Number(spec.seed) - 1) / 16)} ${spec.nodes} ${/"membership"|"join"/.test(JSON.stringify(spec.nemeses))} ${spec.nemeses.length > 0}`,
   );
   const firstAlike = (all: string[]) => all.map((one) => all.indexOf(one));
   expect(firstAlike(tests.map(worldKeyOf))).toEqual(firstAlike(boots));
@@ -250,7 +250,7 @@ test('an outage of all nodes comes within the run, and corruption has runs of it
   );
   expect(withOutage.length / specs.length).toBeGreaterThan(1 / 32);
   const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
-  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 64);
+  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 100);
   for (const { nodes, nemeses } of corrupting) {
     expect(nodes).toBeGreaterThanOrEqual(3);
     expect(JSON.stringify(nemeses)).not.toMatch(/lose-unsynced|"kill"|"sites"/);

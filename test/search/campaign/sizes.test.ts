@@ -3,6 +3,7 @@ import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts'
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
 import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';
 import { registry } from '../../../src/run/registry.ts';
+import { describeGaps, planOf, sizeGaps } from '../../../src/search/campaign/general/gaps.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { compatibleServer } from '../../../src/systems/servers/compatible/compatible-server.ts';
 
@@ -58,6 +59,12 @@ test.each([
 ])('with --nodes %s, every run has such a size', async (text, sizes) => {
   const { draw } = (await campaignOn(text)).tests[0]!;
   expect(new Set(Array.from({ length: 90 }, (_, seed) => draw!(seed).spec.nodes))).toEqual(new Set(sizes));
+});
+
+test('a chosen size without a run is reported as untested', async () => {
+  const gaps = sizeGaps(planOf(await campaignOn('2,4')), { 4: 14 });
+  expect(gaps.map(({ name }) => name)).toEqual(['untested:nodes/2']);
+  expect(describeGaps(gaps)).toEqual(['2 nodes']);
 });
 
 test('campaigns with other sizes resume separately', async () => {

@@ -11,6 +11,8 @@ export interface Campaign {
   readonly stop: StopRule;
   /** `valid`: no run may fail. `bugs-found`: each test with a bug must have a failing run, and all other tests must pass. */
   readonly expect: 'valid' | 'bugs-found';
+  /** The cluster sizes that the user has chosen for a general campaign. */
+  readonly sizes?: readonly number[] | undefined;
   /** The variants that a general campaign cannot run with the installed versions, each with the reason. */
   readonly omitted?: readonly string[] | undefined;
 }

@@ -1,7 +1,8 @@
 import type { BlindSpotName } from '../../../../checkers/glossary/blind-spots.ts';
-import type { CampaignTest } from '../../../core/spec/campaign/campaign.ts';
+import type { Campaign } from '../../../core/spec/campaign/campaign.ts';
 import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import { counted } from '../../../core/text/counts.ts';
 import { faultNamed, type PlannedFault } from './planned-faults.ts';
 import { surveyedIn } from './survey.ts';
 
@@ -10,21 +11,25 @@ export interface Plan {
   /** The fault types on each role, and the scenarios of the survey. */
   readonly faults: readonly string[];
   readonly pairs: readonly string[];
+  /** The cluster sizes, if the user has chosen them. */
+  readonly sizes?: readonly number[] | undefined;
 }
 
-/** A part of the survey that no run has tested: a fault, or a workload. */
+/** A part of the survey that no run has tested: a fault, a workload or a cluster size. */
 export interface Gap {
   /** The name of its blind spot, such as `untested:power-losses/volume`. */
   readonly name: BlindSpotName;
   /** The fault without its role, or the workload with its variant. */
   readonly label: string;
   readonly fault?: PlannedFault;
+  readonly isSize?: true;
   /** Whether no role has had this fault type. */
   readonly isForAllRoles?: boolean;
 }
 
-export function planOf(tests: readonly CampaignTest[]): Plan {
+export function planOf({ tests, sizes }: Campaign): Plan {
   return {
+    sizes,
     faults: [...new Set([...tests.flatMap(({ faults = [] }) => faults), ...surveyedIn(tests)])],
     pairs: [...new Set(tests.flatMap(({ pairs = [] }) => pairs))],
   };
@@ -60,11 +65,20 @@ export function workloadGaps(waiting: readonly TestSpec[], tested: readonly Test
   return [...new Map(gaps.map((gap) => [gap.label, gap])).values()];
 }
 
+/** The gaps for the chosen sizes that are not in `runs`, which counts the runs of each size. */
+export function sizeGaps({ sizes = [] }: Plan, runs: Readonly<Record<number, number>>): Gap[] {
+  return sizes
+    .filter((size) => !(size in runs))
+    .map((size) => ({ name: `untested:nodes/${size}`, label: counted(size, 'node'), isSize: true }));
+}
+
 /** Describes gaps, each fault once, with its roles unless it has hit none: `['pauses on volume and filer', 'the workloads lock and lease']`. */
 export function describeGaps(gaps: readonly Gap[]): string[] {
   const listed = (names: readonly string[]) => new Intl.ListFormat('en-GB').format(names);
   const faults = gaps.filter(({ fault }) => fault !== undefined);
-  const workloads = gaps.filter(({ fault }) => fault === undefined).map(({ label }) => label);
+  const workloads = gaps
+    .filter(({ fault, isSize }) => fault === undefined && !isSize)
+    .map(({ label }) => label);
   return [
     ...[...new Set(faults.map(({ label }) => label))].map((label) => {
       const roles = faults.flatMap(
@@ -72,6 +86,7 @@ export function describeGaps(gaps: readonly Gap[]): string[] {
       );
       return roles.length === 0 ? label : `${label} on ${listed(roles)}`;
     }),
+    ...gaps.flatMap(({ isSize, label }) => (isSize ? label : [])),
     ...(workloads.length === 0
       ? []
       : [`the workload${workloads.length > 1 ? 's' : ''} ${listed(workloads)}`]),

@@ -106,7 +106,7 @@ export function generalCampaign(known: Registry, options: GeneralOptions): Campa
   const unserved = [...(options.workloads ?? []), ...(nodes ?? [])].find((one) => !served.has(one));
   if (unserved !== undefined && refusals.has(unserved)) throw refusals.get(unserved);
   if (tests.size === 0) throw [...refusals.values()][0] ?? notServers(name);
-  return { name: nameOf(options), tests: [...tests.values()], stop: { time }, expect: 'valid' };
+  return { name: nameOf(options), tests: [...tests.values()], stop: { time }, expect: 'valid', sizes: nodes };
 }
 
 /** Turns on the parameters that give the system roles, unless they are set, or the variant or the workload rules them out. */

@@ -62,9 +62,12 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
   const [smallest, ...larger] = isTiny ? tiny : clusters;
   const isLarger = sizing.chance(isTiny ? 1 / 12 : 1 / 2) && larger.length > 0 && !scenario.idleSeconds;
   const odds: Record<number, number> = { 3: 8, 4: 3, 5: 8, 6: 1, 7: 6 };
-  const nodes = isLarger
-    ? sizing.pick(larger.flatMap((size) => Array(odds[largestGroupOf(deployment, size)] ?? 1).fill(size)))
-    : smallest!;
+  const weighted = larger.flatMap((size) =>
+    Array<number>(odds[largestGroupOf(deployment, size)] ?? 1).fill(size),
+  );
+  // The sizes that the user has chosen get equal shares of the scenarios that they suit.
+  const chosen = source.hasGivenSizes ? (scenario.needsCluster ? clusters : sizes) : undefined;
+  const nodes = sizing.pick(chosen ?? (isLarger ? weighted : [smallest!]));
   // The survey tries even the fault types that trigger a known failure.
   const suspects = [...(guidance?.avoided[nodes === 1 ? 'single' : 'cluster'] ?? [])];
   const avoided = new Map(suspects.filter(([name]) => !isSurvey || isNarrow(name)));

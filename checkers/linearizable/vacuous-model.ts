@@ -9,8 +9,14 @@ type OwnSteps = Pick<Model<unknown>, 'init' | 'step'>;
 /** How many different operations of each function, and how many states, are combined. */
 const SAMPLE = 30;
 
-/** A result that no system returns. */
-const IMPOSSIBLE_RESULT = 'an impossible result';
+/** How often the operations of one function are repeated. */
+const REPEATS = 1_000;
+
+/** Results that no system returns. */
+const IMPOSSIBLE_RESULTS = ['an impossible result', Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
+
+/** Some operations of each function. */
+type Samples = Map<string, ModelOperation[]>;
 
 /** The outcomes of `step` for the operations of one function. */
 interface Returns {
@@ -22,25 +28,39 @@ interface Returns {
 }
 
 /**
- * Adds a blind spot to a pass if a user's model seems to reject with `null` or `false`, which the search takes for states. One call
- * cannot show that, because a register may hold these values. So `step` is tried with the history's operations in other states and with
- * other results: a model that never returns undefined could not have failed.
+ * Adds a blind spot to a pass if a user's model could not have failed, because the search takes every result of `step` but undefined
+ * for a state. One call cannot show that a model rejects with `null`, `false` or `[false, state]`, since a state may be any of these.
+ * So `step` is tried with the history's operations in other states and with other results.
  */
-export function withNullRejection(verdict: Verdict, model: OwnSteps, history: History): Verdict {
+export function withVacuousModel(verdict: Verdict, model: OwnSteps, history: History): Verdict {
   if (verdict.valid !== true) return verdict;
-  const returns = [...probe(model, history)];
-  const canReject = returns.some(([, { rejects }]) => rejects);
+  const samples = sampleOperations(history);
+  const returns = [...probe(model, samples)];
+  const canReject =
+    samples.size === 0 || returns.some(([, { rejects }]) => rejects) || rejectsRepeats(model, samples);
   const [f, found] =
     returns.find(
       ([, { rejects, empty, selects }]) => empty !== undefined && !rejects && (selects || !canReject),
     ) ?? [];
-  if (found === undefined) return verdict;
-  const reason = `the model's step returned ${found.empty} at ${f}, and never undefined; ${found.empty} is a state, so return undefined to reject a result`;
+  if (found === undefined && canReject) return verdict;
+  const reason =
+    found === undefined
+      ? "the model's step accepted even impossible results; it must return the next state, or undefined to reject a result"
+      : `the model's step returned ${found.empty} at ${f}, and never undefined; ${found.empty} is a state, so return undefined to reject a result`;
   return { ...verdict, vacuous: [...verdict.vacuous, reason] };
 }
 
-function probe(model: OwnSteps, history: History): Map<string, Returns> {
-  const samples = sampleOperations(history);
+/** Whether the model rejects the same operations at some point if they are repeated, as a limit on a count does. */
+function rejectsRepeats(model: OwnSteps, samples: Samples): boolean {
+  return [...samples.values()].some((operations) => {
+    let states = [model.init()];
+    for (let i = 0; i < REPEATS && states.length > 0 && states[0] !== undefined; i++)
+      states = attempt(model, states[0], operations[i % operations.length]!);
+    return states.includes(undefined);
+  });
+}
+
+function probe(model: OwnSteps, samples: Samples): Map<string, Returns> {
   const returns = new Map<string, Returns>(
     [...samples.keys()].map((f) => [f, { rejects: false, selects: false }]),
   );
@@ -53,7 +73,9 @@ function probe(model: OwnSteps, history: History): Map<string, Returns> {
       const results = [...new Map(operations.map(({ result }) => [identity(result), result])).values()];
       for (const operation of seen.rejects ? operations.slice(0, 1) : operations) {
         const afters = results.flatMap((result) => attempt(model, state, { ...operation, result }));
-        const impossible = attempt(model, state, { ...operation, result: IMPOSSIBLE_RESULT });
+        const impossible = IMPOSSIBLE_RESULTS.flatMap((result) =>
+          attempt(model, state, { ...operation, result }),
+        );
         const empties = afters.filter(isEmpty);
         seen.rejects ||= [...afters, ...impossible].includes(undefined);
         seen.selects ||= empties.length > 1 && empties.length < afters.length && impossible.some(isEmpty);
@@ -79,7 +101,7 @@ function attempt(model: OwnSteps, state: unknown, operation: ModelOperation): un
 }
 
 /** The first different successful operations of each function. */
-function sampleOperations(history: History): Map<string, ModelOperation[]> {
+function sampleOperations(history: History): Samples {
   const samples = new Map<string, Map<unknown, ModelOperation>>();
   for (let i = 0; i < history.length; i++) {
     const process = history.process[i]!;
