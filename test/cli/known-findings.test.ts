@@ -22,6 +22,7 @@ test('store', async ({ host, faults, always }) => {
     for (const name of NAMES) fs.writeFileSync(name, 'saved', { flush: ${sync} });
     fs.fsyncSync(fs.openSync('.', 'r'));
   });
+  await db.start('node', '-e', 'setInterval(() => {}, 1e9)');
   await faults({ for: '1 s', 'disk:kinds=lose-unsynced,interval=200ms,duration=100ms': 'db', 'pause:interval=200ms,duration=100ms': 'db' });
   always('the file survives', await db.run(async () => NAMES.every((name) => fs.readFileSync(name, 'utf8') === 'saved')));
   ${extra}

@@ -24,6 +24,7 @@ const NEMESES = [
   ...['reconnect', 'lag', 'maintenance'].map((name) => `${name}:interval=700ms`),
   MEMBERSHIP,
   'churn',
+  'recoveries',
   'sites',
   'swarm',
 ];
