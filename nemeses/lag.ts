@@ -3,10 +3,10 @@ import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import { logScale } from '../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { BENIGN } from '../src/core/world/system-model.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { type Episodes, episodic } from './shared/episodes.ts';
 import { isolate } from './shared/grudges.ts';
+import { CRASHES_LOSSES_AND_DELAYS } from './shared/models.ts';
 import { around, lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { untilAcknowledged } from './shared/progress.ts';
@@ -93,12 +93,7 @@ export const lag = episodic({
   about: 'lets a node fall behind while the others restart, and interrupts it as it catches up',
   parameters,
   scope: 'group',
-  permits: () => ({
-    ...BENIGN,
-    network: 'fair-loss',
-    nodes: 'crash-recovery',
-    timing: 'partially-synchronous',
-  }),
+  permits: () => CRASHES_LOSSES_AND_DELAYS,
   uses: ({ kinds, interruptions, restart }): FaultKind[] => [
     ...kinds.flatMap((kind) => DELAYS[kind]!('', []).map((fault) => fault.kind)),
     ...(restart > 0 || interruptions.some((name) => name !== 'none')

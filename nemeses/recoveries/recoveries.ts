@@ -3,10 +3,10 @@ import type { FaultKind, NodeId } from '../../src/core/faults/fault.ts';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import { RECOVERIES_NEMESIS } from '../../src/core/world/recovery-steps.ts';
-import { BENIGN } from '../../src/core/world/system-model.ts';
 import type { NemesisOptions } from '../nemesis.ts';
 import { ClusterView } from '../shared/cluster-view.ts';
 import { type Episodes, episodic } from '../shared/episodes.ts';
+import { CRASHES_LOSSES_AND_DELAYS } from '../shared/models.ts';
 import { PACE } from '../shared/pace.ts';
 import type { Script } from '../shared/script.ts';
 import { feasibleChoices } from '../shared/targets.ts';
@@ -52,12 +52,7 @@ export const recoveries = episodic({
   about: 'tries each fault at each sync, rename and send of an election, a catch-up or a restart',
   parameters,
   scope: 'group',
-  permits: () => ({
-    ...BENIGN,
-    network: 'fair-loss',
-    nodes: 'crash-recovery',
-    timing: 'partially-synchronous',
-  }),
+  permits: () => CRASHES_LOSSES_AND_DELAYS,
   uses: ({ of, kinds, maintenance }): FaultKind[] => [
     ...(['network/cut', 'network/heal', 'network/shape', 'network/unshape'] as const),
     ...(['disk/slow', 'disk/heal', 'process/kill', 'process/start'] as const),

@@ -90,6 +90,7 @@ export class Traffic {
   }
 
   noteSend(peer: NodeId): void {
+    if (this.sendObservers.size === 0) return;
     for (const observer of this.sendObservers) observer(peer);
   }
 
