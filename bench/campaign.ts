@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { grouped } from '../src/core/text/counts.ts';
 import { table } from '../src/report/layout.ts';
 import { RunPool } from '../src/run/pool/run-pool.ts';
+import { CampaignPools } from '../src/search/campaign/queue/campaign-pools.ts';
 import { onlySystemsIn } from '../src/search/campaign/queue/own-systems.ts';
 import { queueExecutor } from '../src/search/campaign/queue/queue-executor.ts';
 import { serveQueue } from '../src/search/campaign/queue/serve.ts';
@@ -49,7 +50,9 @@ async function queue(): Promise<void> {
       const local = await measured(`${text}${runs}`, () => warm(2, text), join(folder, 'store'));
       // Threads that have run another system before are slower: V8 has compiled for both.
       const pool = new RunPool({ threads: 2 });
-      const serving = await until(() => serveQueue(url, pool, builtInOnly).catch(() => undefined));
+      const serving = await until(() =>
+        serveQueue(url, new CampaignPools(() => pool), builtInOnly).catch(() => undefined),
+      );
       await warmUp(pool, text);
       const queued = await measured(
         `${text}${runs}`,

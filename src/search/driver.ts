@@ -5,7 +5,14 @@ import type { FunctionTest } from '../core/spec/resolve-function-test.ts';
 import type { Seed } from '../core/world/random.ts';
 import { blameOf, describeError } from '../run/perform/describe-error.ts';
 import type { RunOne, RunPool } from '../run/pool/run-pool.ts';
-import { isInvalid, isPast, type RunResult, type SeedRuns, timeLeftOf } from '../run/pool/run-task.ts';
+import {
+  isInvalid,
+  isPast,
+  type RunResult,
+  type SeedRuns,
+  type StopLevel,
+  timeLeftOf,
+} from '../run/pool/run-task.ts';
 import { Semaphore } from '../run/pool/semaphore.ts';
 import { registryWith } from '../run/user-files/registry-with.ts';
 import { Store } from '../store/store.ts';
@@ -75,10 +82,10 @@ export class Driver {
     return this.pool.threads;
   }
 
-  /** Stops all runs. Each search still returns a verdict on its trials so far, which it does not after `pool.stop()`. */
-  finishEarly(): Promise<void> {
+  /** Stops the pool. Each search still returns a verdict on its trials so far, which it does not after `pool.stop()`. */
+  finishEarly(level: StopLevel = 'finish'): Promise<void> {
     this.isCutShort = true;
-    return this.pool.stop();
+    return this.pool.stop(level);
   }
 
   /** Like `RunPool.run`. The result of a search is its most important finding with the others as `further`, or else its pass. */

@@ -1,6 +1,7 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { counted } from '../../core/text/counts.ts';
+import { CampaignPools } from '../../search/campaign/queue/campaign-pools.ts';
 import { onlySystemsIn } from '../../search/campaign/queue/own-systems.ts';
 import { serveQueue } from '../../search/campaign/queue/serve.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -12,11 +13,13 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** `momus worker`: runs batches of campaign runs from a queue until it is stopped. Returns the exit code. */
 export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<number> {
   const refuse = onlySystemsIn(flags.systems, flags.realTime);
-  const pool = poolForAny(flags.threads);
+  const pools = new CampaignPools(() => poolForAny(flags.threads));
   try {
     const onRefusal = (reason: string) => terminal.err(terminal.paintErr.yellow(`this worker ${reason}`));
-    const serving = await serveQueue(flags.queue, pool, { refuse, onRefusal });
-    terminal.out(`worker on ${counted(pool.threads, 'core')} is waiting for campaigns; press Ctrl-C to stop`);
+    const serving = await serveQueue(flags.queue, pools, { refuse, onRefusal });
+    terminal.out(
+      `worker on ${counted(pools.threads, 'core')} is waiting for campaigns; press Ctrl-C to stop`,
+    );
     let stop = () => {};
     const stopped = new Promise<void>((resolve) => {
       stop = resolve;
@@ -35,6 +38,6 @@ export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<nu
     terminal.out(`performed ${counted(serving.chunks, 'chunk')} of runs`);
     return EXIT.valid;
   } finally {
-    await pool.close();
+    await pools.close();
   }
 }

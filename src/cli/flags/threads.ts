@@ -39,7 +39,7 @@ export function poolForAny(threads: string | undefined): RunPool {
 }
 
 function realPool(options: { readonly threads?: number }): RunPool {
-  process.once('exit', undoOwn);
+  process.off('exit', undoOwn).once('exit', undoOwn);
   return new RunPool({ grace: REAL_GRACE, ...options });
 }
 

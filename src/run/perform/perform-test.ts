@@ -49,7 +49,7 @@ export interface PerformListeners
   readonly coverage?: boolean | undefined;
   /** Receives each event of the history. It may return `stop` to end the run. */
   readonly onEvent?: EventListener | undefined;
-  /** Called at each event of the further runs that decide an outage. It may return `stop`. */
+  /** Called before each further run that decides an outage or a failed boot, and at its events. It may return `stop`. */
   readonly onRepetition?: (() => 'stop' | undefined) | undefined;
   /** Called when a run in a separate process restarts, which invalidates its earlier events. */
   readonly onRestart?: (() => void) | undefined;
@@ -87,16 +87,11 @@ async function performSystemTest(resolved: SystemTest, listeners: PerformListene
   const run = await performOnce(resolved, listeners, {});
   if (await isRejected(resolved, run, listeners)) throw new StartError(run.startError);
   if (run.questions === undefined || !isSimulated(resolved.spec.world) || listeners.halt) return run;
-  const { signal, onStall, onRepetition } = listeners;
   const snapshots = listeners.snapshots === 'boot' ? 'boot' : undefined;
   const spec = { ...resolved.spec, timeLimit: run.timeLimit ?? resolved.spec.timeLimit };
   let cpu: CpuProfile | undefined = run.cpu;
   const answered = await withAnswers({ ...resolved, spec }, run, async (test, variation) => {
-    const repetition = await performOnce(
-      test,
-      { signal, onStall, snapshots, onEvent: onRepetition },
-      variation,
-    );
+    const repetition = await performAgain(test, { ...listeners, snapshots }, variation);
     cpu = withRepetition(cpu, repetition.cpu);
     return repetition;
   });
@@ -107,16 +102,30 @@ async function performSystemTest(resolved: SystemTest, listeners: PerformListene
 async function isRejected(
   test: SystemTest,
   { history, startError }: UnjudgedRun,
-  { signal, onStall }: PerformListeners,
+  listeners: PerformListeners,
 ): Promise<boolean> {
   if (startError === undefined || hasBootCrash(history, startError, { countsChecks: false })) return false;
   for (const seed of isSimulated(test.spec.world) ? ['boot-a', 'boot-b'] : []) {
     const { bootSeed: _, ...unshared } = test.spec;
     const spec = { ...unshared, seed, timeLimit: SECOND, recovery: 0, settle: 0 };
-    const other = await performOnce({ ...test, spec }, { signal, onStall }, { isControl: true });
+    const other = await performAgain(
+      { ...test, spec },
+      { ...listeners, snapshots: undefined },
+      { isControl: true },
+    );
     if (other.startError === undefined) return false;
   }
   return true;
+}
+
+/** Performs a further run, which is not recorded, to answer a question about the first. */
+function performAgain(
+  test: SystemTest,
+  { signal, onStall, snapshots, onRepetition }: PerformListeners,
+  variation: Variation,
+): Promise<UnjudgedRun> {
+  onRepetition?.();
+  return performOnce(test, { signal, onStall, snapshots, onEvent: onRepetition }, variation);
 }
 
 function performOnce(

@@ -24,8 +24,9 @@ import { Recorder } from './recorder.ts';
 import { ReturnedLogs } from './returned-logs.ts';
 import { ProgressMeter } from './run-progress.ts';
 import {
+  CONCLUDING,
   HEARTBEAT,
-  isStopped,
+  isAborted,
   JUDGING,
   type RunResult,
   type RunTask,
@@ -77,7 +78,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     }).finally(watch.end);
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     onStall(null);
-    // A campaign waits for a run that repeats a failure, until its verdict.
+    beginConcluding(task);
     if (meter.progress.phase !== 'repeating') meter.enter('checking');
     const { history, timeLimit } = performed;
     if (timeLimit !== undefined) resolved = resolveSpec({ ...resolved.spec, timeLimit }, registry);
@@ -146,7 +147,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
-    if (isStopped(task.signs) && !(error instanceof InvariantError))
+    if (isAborted(task.signs) && !(error instanceof InvariantError))
       return { state: 'stopped', seed, run: recorder.run, ...(stall && { stall, logs: logs?.read() }) };
     const message =
       describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
@@ -165,6 +166,11 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     recorder.close();
     logs?.remove();
   }
+}
+
+/** Lets a run reach its verdict after the end of a budget. A search reports its own unconfirmed failures, so its runs need not. */
+function beginConcluding({ signs, isTrial, unconfirmed }: RunTask): void {
+  if (!isTrial && unconfirmed === undefined) Atomics.store(signs, CONCLUDING, 1);
 }
 
 /**
@@ -198,19 +204,20 @@ const POLL_INTERVAL = 100;
 
 function watchStop(
   resolved: ResolvedSpec,
-  { signs }: RunTask,
+  task: RunTask,
   recorder: Recorder,
   meter: ProgressMeter,
 ): StopWatch {
+  const { signs } = task;
   let stopped = false;
   const controller = new AbortController();
   // Also poll the flag, because a run may go a long time without an event.
   const timer = blocksThread(resolved)
     ? undefined
-    : setInterval(() => isStopped(signs) && controller.abort(), POLL_INTERVAL);
+    : setInterval(() => isAborted(signs) && controller.abort(), POLL_INTERVAL);
   const heartbeat = (): 'stop' | undefined => {
     Atomics.add(signs, HEARTBEAT, 1);
-    stopped ||= isStopped(signs);
+    stopped ||= isAborted(signs);
     return stopped ? 'stop' : undefined;
   };
   return {
@@ -225,6 +232,7 @@ function watchStop(
         return heartbeat();
       },
       onRepetition() {
+        beginConcluding(task);
         meter.enter('repeating');
         return heartbeat();
       },

@@ -24,6 +24,7 @@ import { ProgressMeter, type RunProgress } from './run-progress.ts';
 import {
   type CrashedRun,
   HEARTBEAT,
+  isAborted,
   isBroken,
   isInvalid,
   isPast,
@@ -36,6 +37,8 @@ import {
   type SeedRuns,
   STALLED,
   STOP,
+  STOP_LEVELS,
+  type StopLevel,
   THREAD_NUMBER,
   WORKER_ID,
 } from './run-task.ts';
@@ -153,12 +156,18 @@ export class RunPool {
     this.stopsAtFailure = true;
   }
 
-  /** Stops the pool. Active runs get a grace period, after which their threads are terminated. */
-  async stop(): Promise<void> {
-    this.requestStop();
-    const deadline = Date.now() + this.grace;
-    while (this.activeTasks.size > 0 && Date.now() < deadline)
+  /**
+   * Stops the pool. Active runs get a grace period, after which their threads are terminated. At the level `finish`, a run
+   * that is being checked or repeated first reaches its verdict, so that the end of a budget hides no failure.
+   */
+  async stop(level: StopLevel = 'abort'): Promise<void> {
+    this.requestStop(level);
+    let deadline = Date.now() + this.grace;
+    while (this.activeTasks.size > 0) {
+      if (!this.activeTasks.keys().every(isAborted)) deadline = Date.now() + this.grace;
+      if (Date.now() >= deadline) break;
       await new Promise((resolve) => setTimeout(resolve, 20));
+    }
     await this.piscina?.destroy();
   }
 
@@ -170,9 +179,10 @@ export class RunPool {
     if (this.invariantError !== undefined) throw this.invariantError;
   }
 
-  private requestStop(): void {
+  private requestStop(level: StopLevel = 'abort'): void {
     this.stopper.abort();
-    for (const signs of this.activeTasks.keys()) Atomics.store(signs, STOP, 1);
+    for (const signs of this.activeTasks.keys())
+      Atomics.store(signs, STOP, Math.max(Atomics.load(signs, STOP), STOP_LEVELS[level]));
   }
 
   /** Returns the thread pool. It starts lazily, so that a command that fails before its first run has no threads to terminate. */
@@ -245,16 +255,17 @@ export class RunPool {
       this.finished += results.length;
       return results;
     } catch (error) {
-      if (this.signal.aborted) return terminated(runs, signs, watch.stall);
-      if (runs.seeds.length === 1) {
+      if (isAborted(signs)) return terminated(runs, signs, watch.stall);
+      // A stopped pool retries nothing, so a concluding run whose thread dies is a crash at once.
+      if (runs.seeds.length === 1 || this.signal.aborted) {
         const wasJudging = Atomics.load(signs, JUDGING) !== 0;
-        if (wasJudging && !apart) return this.attempt(runs, true);
+        if (wasJudging && !apart && !this.signal.aborted) return this.attempt(runs, true);
         this.finished++;
         const failure = watch.hang ?? causeOfDeath(error, { ...runs, signs });
         return [
           {
             state: 'crashed',
-            seed: runs.seeds[0]!,
+            seed: runs.seeds[Atomics.load(signs, RUNS_DONE)] ?? runs.seeds[0]!,
             ...failure,
             run: undefined,
             ...(watch.hang && { isHang: true }),

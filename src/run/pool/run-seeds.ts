@@ -9,6 +9,7 @@ import { Store } from '../../store/store.ts';
 import { showProgramOutput } from '../perform/program-output.ts';
 import { recordRun } from './record-run.ts';
 import {
+  CONCLUDING,
   HEARTBEAT,
   isBroken,
   isInvalid,
@@ -40,6 +41,7 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
       Atomics.add(signs, HEARTBEAT, 1);
       const result = await recordRun(seed, task, store);
       results.push(serialized(result));
+      Atomics.store(signs, CONCLUDING, 0);
       Atomics.add(signs, RUNS_DONE, 1);
       if (isBroken(result)) break;
       if (untilInvalid && isInvalid(result)) break;

@@ -82,7 +82,7 @@ export interface RunTask extends SeedRuns {
 export const RUNS_DONE = 0;
 /** Incremented at the start of each run and at each history event. */
 export const HEARTBEAT = 1;
-/** Nonzero once the pool wants the worker to stop. */
+/** Zero, or the `StopLevel` with which the pool wants the worker to stop. */
 export const STOP = 2;
 /** Incremented by each simulator event and by a timer. This slot and the next form the worker's `THREAD.signs`. */
 export const PROGRESS = 3;
@@ -93,14 +93,27 @@ export const THREAD_NUMBER = 5;
 export const WORKER_ID = 6;
 /** The CPU time for which the current run has made no progress, in ms; 0 while it makes progress. */
 export const STALLED = 7;
+/** Nonzero while the current run has ended its workload, and is being checked or repeated. It may then hold a failure. */
+export const CONCLUDING = 8;
+
+/** No further run starts at either level. `finish` lets a concluding run reach its verdict, and `abort` does not. */
+export const STOP_LEVELS = { finish: 1, abort: 2 } as const;
+
+export type StopLevel = keyof typeof STOP_LEVELS;
 
 export function newSharedCounters(): Int32Array<SharedArrayBuffer> {
-  return new Int32Array(new SharedArrayBuffer(8 * Int32Array.BYTES_PER_ELEMENT));
+  return new Int32Array(new SharedArrayBuffer(9 * Int32Array.BYTES_PER_ELEMENT));
 }
 
 /** Whether the pool has requested a stop. */
 export function isStopped(signs: RunTask['signs']): boolean {
   return Atomics.load(signs, STOP) !== 0;
+}
+
+/** Whether the current run must end without a verdict. */
+export function isAborted(signs: RunTask['signs']): boolean {
+  const level = Atomics.load(signs, CONCLUDING) === 0 ? STOP_LEVELS.finish : STOP_LEVELS.abort;
+  return Atomics.load(signs, STOP) >= level;
 }
 
 /** The result of one run. Plain data. */

@@ -151,8 +151,10 @@ export interface Executor {
   /** The progress of the active runs, if they run in this process. */
   activeRuns?(): RunProgress[];
   /** The driver of the searches, if they run in this process. */
-  readonly driver?: Pick<Driver, 'trials' | 'deadline' | 'finishEarly'>;
-  /** Stops all active chunks. */
+  readonly driver?: Pick<Driver, 'trials' | 'deadline'>;
+  /** Ends the active chunks at the time limit. They still report every failure that their runs have reached. */
+  finish(): Promise<void>;
+  /** Stops the active chunks at once. */
   stop(): Promise<void>;
   close(): Promise<void>;
 }

@@ -18,6 +18,7 @@ export function localExecutor(pool: RunPool): Executor {
     perform: (chunk, onStopped) => performChunk(chunk, driver, onStopped),
     longestStall: () => pool.longestStall,
     activeRuns: () => pool.activeRuns,
+    finish: () => driver.finishEarly(),
     stop: () => pool.stop(),
     close: () => pool.close(),
   };

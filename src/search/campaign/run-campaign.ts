@@ -158,8 +158,8 @@ export class CampaignRun extends CampaignResults {
   /** Whether active runs may still make their final reads after the time limit. They have ended their workloads by then. */
   private hasRunsToFinish(executor: Executor): boolean {
     if (this.activeChunks.size === 0) return false;
-    // Such a run has already seen a failure or an outage, so stopping it would hide that.
-    if (executor.activeRuns?.().some(({ phase }) => phase === 'repeating')) return true;
+    // Such a run would finish anyway, but then no replay could decide whether its failure is known.
+    if (this.known && executor.activeRuns?.().some(({ phase }) => phase === 'repeating')) return true;
     const { maxTime } = this.timeLimits(false);
     const overtime = this.elapsed - this.limit;
     return maxTime !== undefined && overtime < maxTime / 2;
@@ -176,7 +176,7 @@ export class CampaignRun extends CampaignResults {
       const stall = executor.longestStall?.() ?? 0;
       if (stall > 0 && stall < LONG_STALL) return undefined;
       this.isStopped = true;
-      return executor.driver?.finishEarly() ?? executor.stop();
+      return executor.finish();
     }
     const guidance = this.guidance(executor);
     const isSurveying = guidance !== undefined && this.scheduler.isSurveying(guidance.pendingFaults);

@@ -73,6 +73,7 @@ export function fakeExecutor(
       }
       return reports;
     },
+    finish: async () => {},
     stop: async () => {},
     close: async () => {},
   };

@@ -52,6 +52,7 @@ test('memory does not grow with the runs of a campaign', async () => {
         (await runSeeds(task)).map((result) => deserialize(result)),
       );
     },
+    finish: async () => {},
     stop: async () => {},
     close: async () => {},
   };

@@ -86,26 +86,8 @@ test('the time limit stops the runs that are under way', async () => {
   let stop = () => {};
   const stopped = new Promise<[]>((resolve) => (stop = () => resolve([])));
   const perform = (chunk: Chunk) => (++chunks === 1 ? quick.perform(chunk) : stopped);
-  expect(await run.perform({ ...quick, perform, stop: async () => stop() })).toBe('time');
+  expect(await run.perform({ ...quick, perform, finish: async () => stop() })).toBe('time');
   expect(run.tally.total.runs).toBeGreaterThan(0);
-});
-
-test('the time limit waits for a run that repeats a failure', async () => {
-  const run = new CampaignRun(campaignOf(`${TWO}seeds: { until: 1ms }`), newStore(), false);
-  const [passing, failing] = [fakeExecutor(() => undefined), fakeExecutor(() => 'stale')];
-  const repeated = Promise.withResolvers<boolean>();
-  let [chunks, polls] = [0, 0];
-  await run.perform({
-    ...passing,
-    perform: async (chunk) =>
-      ++chunks === 1 ? passing.perform(chunk) : (await repeated.promise) ? failing.perform(chunk) : [],
-    activeRuns() {
-      if (++polls === 3) repeated.resolve(true);
-      return polls > 3 ? [] : [{ phase: 'repeating', elapsed: 0, time: 0, timeLimit: 0 }];
-    },
-    stop: async () => repeated.resolve(false),
-  });
-  expect(run.tally.total.invalid).toBeGreaterThan(0);
 });
 
 test('an interrupted campaign goes on where it stopped; a torn line and repeated lines count for nothing', async () => {

@@ -120,7 +120,7 @@ export async function runTests(
     return finished;
   };
   const { result: finished, interrupted } = await interruptible(
-    () => driver.finishEarly(),
+    () => driver.finishEarly('abort'),
     terminal,
     () =>
       total === 1 && !isSearch(runs[0]!)

@@ -10,6 +10,7 @@ import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
 import { MAX_BEHAVIOURS } from '../../../run/judging/behaviours.ts';
 import { CPU_PHASES } from '../../../run/perform/cpu/cpu-profile.ts';
+import type { StoppedRun } from '../../../run/pool/run-task.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
 
 // Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
@@ -19,6 +20,8 @@ import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
 export type SentChunk = Omit<ReceivedChunk, 'spec'> & { readonly spec: unknown };
 
 export interface ReceivedChunk extends Chunk {
+  /** Identifies the campaign process that has sent it. */
+  readonly sender?: string | undefined;
   /** The `codeOf` the chunk's test on the campaign's machine. */
   readonly code?: string | undefined;
   /** The IDs of the workers that must leave this chunk to others. */
@@ -27,7 +30,12 @@ export interface ReceivedChunk extends Chunk {
 
 /** A worker's response to a chunk. Histories are transferred separately; see `whole-runs.ts`. */
 export type ChunkAnswer =
-  | { readonly reports: readonly ReportLine[]; readonly worker: string }
+  | {
+      readonly reports: readonly ReportLine[];
+      /** The runs that had begun when their campaign reached its time limit. */
+      readonly stopped?: readonly Omit<StoppedRun, 'state' | 'run'>[] | undefined;
+      readonly worker: string;
+    }
   /** The worker rejected the chunk. The reason is shown to the campaign's user. */
   | { readonly refused: string; readonly worker: string };
 
@@ -96,6 +104,7 @@ const chunkSchema = z.object({
   crashLimit: z.int().min(1).optional(),
   maxTime: amount.optional(),
   trial: z.int().min(1).optional(),
+  sender: text.optional(),
   code: text.optional(),
   excluded: z.array(text).readonly().optional(),
 });
@@ -166,25 +175,32 @@ const siteVisitSchema = z.object({
 const answerSchema = z.union([
   z.object({ refused: text, worker: text }),
   z.object({
-    reports: z
+    reports: z.array(
+      z.object({
+        line: lineSchema,
+        took: amount,
+        cpu: z
+          .object({
+            runs: amount,
+            phases: z.record(z.enum(CPU_PHASES), amount),
+            calls: z.record(text, amount),
+          })
+          .optional(),
+        sites: z.array(siteVisitSchema).readonly().optional(),
+        behaviours: z.array(z.int()).max(MAX_BEHAVIOURS).readonly().optional(),
+        logs: z.record(z.string(), z.string()).optional(),
+        hasWhole: z.boolean(),
+      }),
+    ),
+    stopped: z
       .array(
         z.object({
-          line: lineSchema,
-          took: amount,
-          cpu: z
-            .object({
-              runs: amount,
-              phases: z.record(z.enum(CPU_PHASES), amount),
-              calls: z.record(text, amount),
-            })
-            .optional(),
-          sites: z.array(siteVisitSchema).readonly().optional(),
-          behaviours: z.array(z.int()).max(MAX_BEHAVIOURS).readonly().optional(),
+          seed,
+          stall: z.object({ cpuTime: amount, error: z.string() }).optional(),
           logs: z.record(z.string(), z.string()).optional(),
-          hasWhole: z.boolean(),
         }),
       )
-      .min(1),
+      .optional(),
     worker: text,
   }),
 ]);
@@ -257,6 +273,9 @@ export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
       (line.isTrial ? answer.reports[i - 1]?.line.seed === line.seed : pendingSeeds.delete(line.seed));
     if (!wasRequested) throw invalidResponse(`a run that was not requested, seed ${line.seed}`);
   }
+  for (const { seed } of answer.stopped ?? [])
+    if (!pendingSeeds.delete(seed)) throw invalidResponse(`a run that was not requested, seed ${seed}`);
+  if (answer.reports.length === 0 && answer.stopped === undefined) throw invalidResponse('no runs');
   return answer;
 }
 

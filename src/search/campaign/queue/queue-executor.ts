@@ -4,10 +4,12 @@ import { rethrowAssertion } from '../../../core/faults/invariant.ts';
 import { isFunctionTest } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { isSimulated } from '../../../core/world/world.ts';
+import type { StoppedRun } from '../../../run/pool/run-task.ts';
 import { buildId } from '../build.ts';
 import type { Chunk, Executor, RunReport, RunSummary } from '../chunk.ts';
 import { crashLine } from '../run-report.ts';
 import { codeOf } from './code-of.ts';
+import { announceEnd } from './ending.ts';
 import { type ReceivedChunk, type ReportLine, readAnswer, sentChunk } from './messages.ts';
 import { announce, liveProcesses, type Presence } from './presence.ts';
 import { connectQueue, type QueueServer, REQUEUE_PREFIX } from './redis.ts';
@@ -67,7 +69,8 @@ class QueueExecutor implements Executor {
   private workers: Presence[] = [];
   private timer: NodeJS.Timeout | undefined;
   private jobCount = 0;
-  private stopping = false;
+  /** Once it is set, no job is submitted. A finishing campaign still waits for the responses to its jobs. */
+  private ending: 'finishing' | 'stopped' | undefined;
   private isPolling = false;
 
   constructor(server: QueueServer, presence: { stop(): Promise<void> }, onRefusal: (reason: string) => void) {
@@ -117,10 +120,12 @@ class QueueExecutor implements Executor {
   }
 
   /** If the servers do not start on a worker, the chunk goes to the other workers. They show whether the servers or that machine are at fault. */
-  async perform(chunk: Chunk): Promise<readonly RunReport[]> {
+  async perform(chunk: Chunk, onStopped?: (run: StoppedRun) => void): Promise<readonly RunReport[]> {
     const code = await codeOf(chunk.spec);
     const setup = `${code} ${chunk.spec.system} ${chunk.spec.world}`;
     const failedStarts = new Map<string, readonly RunReport[]>();
+    // At the time limit, a failed start counts even if no other worker has confirmed it.
+    const unconfirmed = () => (this.ending === 'finishing' && [...failedStarts.values()].at(-1)) || [];
     for (;;) {
       const isUntried = ({ id }: Presence) => !failedStarts.has(id);
       if (failedStarts.size > 0 && !this.usable.some(isUntried)) {
@@ -129,10 +134,9 @@ class QueueExecutor implements Executor {
       }
       const excluded = [...this.dropped.keys(), ...failedStarts.keys()];
       const end = await this.submit({ ...chunk, code, excluded });
-      if (end === 'stopped') return [];
+      if (end === 'stopped') return unconfirmed();
       if (end === 'lost') continue;
       if ('failed' in end) {
-        if (this.stopping) return [];
         rethrowAssertion(end.failed);
         if (end.failed.startsWith(REQUEUE_PREFIX)) continue;
         return this.isolateCrash(chunk, end.failed);
@@ -145,6 +149,8 @@ class QueueExecutor implements Executor {
       }
       const reports = await this.fetch(answer.reports, chunk);
       if (reports === undefined) continue;
+      for (const run of answer.stopped ?? []) onStopped?.({ ...run, state: 'stopped', run: undefined });
+      if (reports.length === 0) return unconfirmed();
       if (!reports.every(({ line }) => isFailedStart(line, chunk))) {
         this.started.add(`${worker} ${setup}`);
         for (const [other, [report]] of failedStarts)
@@ -164,16 +170,32 @@ class QueueExecutor implements Executor {
   /** One of the runs crashes its worker. Retries each seed as a separate chunk to isolate it. */
   private async isolateCrash(chunk: Chunk, error: string): Promise<readonly RunReport[]> {
     const [seed, ...others] = chunk.seeds;
-    if (others.length === 0) return [{ line: crashLine(chunk, seed!, error), took: 0 }];
+    if (others.length === 0 || this.ending) return [{ line: crashLine(chunk, seed!, error), took: 0 }];
     const retried: RunReport[] = [];
     for (const singleSeed of chunk.seeds)
       retried.push(...(await this.perform({ ...chunk, seeds: [singleSeed] })));
     return retried;
   }
 
+  /** The workers respond to every job: with the results so far, or with none if it has not begun. */
+  async finish(): Promise<void> {
+    this.ending ??= 'finishing';
+    this.notifyWorkers();
+  }
+
   async stop(): Promise<void> {
-    this.stopping = true;
-    // A chunk that a worker has started cannot be cancelled, so its response will be dropped.
+    this.ending = 'stopped';
+    this.notifyWorkers();
+    this.abandonJobs();
+  }
+
+  /** Repeated at each poll, in case Redis has restarted. Without a worker, no response can arrive. */
+  private notifyWorkers(): void {
+    if (this.server.redis.status === 'ready') announceEnd(this.server.redis, this.jobPrefix).catch(() => {});
+    if (this.lacksWorkers()) this.abandonJobs();
+  }
+
+  private abandonJobs(): void {
     for (const id of [...this.waiting.keys()]) this.end(id, 'stopped');
   }
 
@@ -193,14 +215,16 @@ class QueueExecutor implements Executor {
   }
 
   private submit({ isUrgent = false, ...chunk }: ReceivedChunk): Promise<JobResult> {
-    if (this.stopping) return Promise.resolve('stopped');
+    if (this.ending) return Promise.resolve('stopped');
     const id = `${this.jobPrefix}-${this.jobCount++}`;
     return new Promise((resolve, reject) => {
       const waiting: PendingJob = { id, end: resolve, isQueued: false, missing: 0 };
       this.waiting.set(id, waiting);
-      this.server.queue.add('chunk', sentChunk(chunk), { jobId: id, lifo: isUrgent }).then(() => {
-        waiting.isQueued = true;
-      }, reject);
+      this.server.queue
+        .add('chunk', sentChunk({ ...chunk, sender: this.jobPrefix }), { jobId: id, lifo: isUrgent })
+        .then(() => {
+          waiting.isQueued = true;
+        }, reject);
     });
   }
 
@@ -229,6 +253,7 @@ class QueueExecutor implements Executor {
 
   /** Refreshes the worker list, and checks for jobs whose end was missed, for example after a disconnect or a Redis restart. */
   private async poll(): Promise<void> {
+    if (this.ending) this.notifyWorkers();
     // A poll blocks while Redis is down, so do not start a second one.
     if (this.isPolling) return;
     this.isPolling = true;

@@ -5,13 +5,14 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError } from '../../../core/faults/invariant.ts';
 import { missingSecrets } from '../../../core/spec/secret-parameters.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
-import type { RunPool } from '../../../run/pool/run-pool.ts';
+import type { StoppedRun } from '../../../run/pool/run-task.ts';
 import { StoreError } from '../../../store/store-error.ts';
-import { Driver } from '../../driver.ts';
 import { buildId } from '../build.ts';
 import { performChunk } from '../local-executor.ts';
 import { diskFailure } from '../run-report.ts';
+import type { CampaignPools } from './campaign-pools.ts';
 import { codeOf } from './code-of.ts';
+import { hasEnded } from './ending.ts';
 import { type ChunkAnswer, type ReceivedChunk, readChunk } from './messages.ts';
 import type { Refuse } from './own-systems.ts';
 import { announce, liveProcesses } from './presence.ts';
@@ -26,6 +27,9 @@ const MAX_LOGGED = 20;
 
 /** After a rejection, a worker takes no job for this long, in ms, so that a worker that can run the job gets it. */
 const REFUSAL_PAUSE = 1_000;
+
+/** How often a worker checks whether its campaigns have ended, in ms. */
+const POLL_INTERVAL = 500;
 
 /** A running queue worker. */
 export interface Serving {
@@ -45,16 +49,16 @@ export interface Refusing {
 }
 
 /**
- * Takes chunks from a queue and performs them in a pool, until `stop` is called. Throws a `UsageError` if all campaigns on
+ * Takes chunks from a queue and performs them, until `stop` is called. Throws a `UsageError` if all campaigns on
  * the queue run a different build.
  */
 export async function serveQueue(
   url: string,
-  pool: RunPool,
+  pools: CampaignPools,
   { refuse, onRefusal }: Refusing,
 ): Promise<Serving> {
   const server = await connectQueue(url);
-  const presence = await announce(server.redis, 'worker', { threads: pool.threads });
+  const presence = await announce(server.redis, 'worker', { threads: pools.threads });
   const campaigns = await liveProcesses(server.redis, 'campaign');
   if (campaigns.length > 0 && campaigns.every((other) => other.build !== buildId())) {
     const { build: otherBuild, campaign, id } = campaigns[0]!;
@@ -65,7 +69,6 @@ export async function serveQueue(
         'install the same one on both machines',
     );
   }
-  const driver = new Driver(pool);
   let chunks = 0;
   let fail = (_: StoreError | InvariantError) => {};
   const failed = new Promise<StoreError | InvariantError>((resolve) => {
@@ -87,6 +90,9 @@ export async function serveQueue(
   };
   const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
     const chunk = parseJob(job, log);
+    const { sender = '' } = chunk;
+    const signature = { worker: presence.id, ...versionOf('message') };
+    if (await hasEnded(server.redis, sender)) return { reports: [], stopped: [], ...signature };
     if (chunk.excluded?.includes(presence.id)) return giveBack('is excluded');
     const giveUp = (error: unknown): never => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
@@ -101,21 +107,30 @@ export async function serveQueue(
       log(refused);
       return giveBack(refused);
     }
-    const results = await performChunk(chunk, driver).catch(giveUp);
+    const stopped: StoppedRun[] = [];
+    const results = await pools
+      .use(sender, (driver) => performChunk(chunk, driver, (run) => stopped.push(run)))
+      .catch(giveUp);
     const reports = results.flatMap(({ further = [], ...report }) => [
       report,
       ...further.map((one) => ({ ...one, line: { ...one.line, isTrial: true as const } })),
     ]);
-    if (reports.length === 0) throw new Error(`${REQUEUE_PREFIX}this worker was stopped`);
+    const isLast = await hasEnded(server.redis, sender);
+    if (reports.length === 0 && !isLast) throw new Error(`${REQUEUE_PREFIX}this worker was stopped`);
     for (const { line, whole } of reports)
       if (whole !== undefined) await storeWhole(server.redis, line, whole);
     chunks++;
     return {
       reports: reports.map(({ whole, ...report }) => ({ ...report, hasWhole: whole !== undefined })),
-      worker: presence.id,
-      ...versionOf('message'),
+      ...(isLast && { stopped }),
+      ...signature,
     };
-  }, pool.threads);
+  }, pools.threads);
+  const timer = setInterval(() => {
+    // Without Redis, the requests would pile up.
+    if (server.redis.status === 'ready')
+      pools.sweep((sender) => hasEnded(server.redis, sender)).catch(() => {});
+  }, POLL_INTERVAL);
   return {
     failed,
     get chunks() {
@@ -123,11 +138,12 @@ export async function serveQueue(
     },
     async stop() {
       isEnding = true;
-      const graceTimer = setTimeout(() => void pool.stop(), GRACE);
+      const graceTimer = setTimeout(() => void pools.stop(), GRACE);
       // Wait for the active jobs only while Redis is up, since their results cannot be sent otherwise.
       if (server.redis.status === 'ready')
         await Promise.race([worker.close(), once(server.redis, 'close').catch(() => {})]);
       clearTimeout(graceTimer);
+      clearInterval(timer);
       await presence.stop();
       await server.close();
     },
