@@ -23,6 +23,9 @@ import { stopAtFailedAssertion, watchProcess, whileBusy } from './watch-process.
 /** The number of events that are sent in one message. */
 const BATCH_SIZE = 500;
 
+/** A slow run sends a smaller batch after this many ms, so that its progress shows. */
+const BATCH_TIME = 1_000;
+
 // Fix the umask, because programs can see the permissions of the files that this process creates for them.
 process.umask(0o022);
 watchProcess();
@@ -83,14 +86,16 @@ interface SpecPerformer {
 
 function inBatches(sendBatch: (items: never[]) => void) {
   let items: unknown[] = [];
+  let sentAt = performance.now();
   const flush = () => {
     const secrets = secretsRead();
     if (Object.keys(secrets).length > 0) send({ type: 'secrets', secrets });
     sendBatch(items as never[]);
     items = [];
+    sentAt = performance.now();
   };
   const add = (item: unknown): void => {
-    if (items.push(item) === BATCH_SIZE) flush();
+    if (items.push(item) === BATCH_SIZE || performance.now() - sentAt > BATCH_TIME) flush();
   };
   return { add, flush };
 }
