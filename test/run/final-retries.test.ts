@@ -40,7 +40,7 @@ async function run(workload: keyof typeof STORES, outage: number, input: Pick<Sp
     recovery: 0,
     ...input,
   });
-  return { valid: outcome.valid, found: [...new Set(found)] };
+  return { valid: outcome.valid, found: [...new Set(found)], seconds: outcome.counts.nanos! / 1e9 };
 }
 
 test.each([
@@ -48,13 +48,20 @@ test.each([
   ['queue', 'never-delivered'],
   ['kafka', 'lost-write'],
 ] as const)('an outage of a %s is %s, unless it ends within two minutes', async (workload, kind) => {
-  expect(await run(workload, Number.POSITIVE_INFINITY)).toEqual({ valid: false, found: [kind] });
-  expect(await run(workload, 100)).toEqual({ valid: true, found: [] });
+  expect(await run(workload, Number.POSITIVE_INFINITY)).toMatchObject({ valid: false, found: [kind] });
+  expect(await run(workload, 100)).toMatchObject({ valid: true, found: [] });
+});
+
+test('a log that is a few seconds late is not awaited for the whole bound', async () => {
+  const { valid, seconds } = await run('kafka', 10);
+  expect(valid).toBe(true);
+  expect(seconds).toBeGreaterThan(11);
+  expect(seconds).toBeLessThan(40);
 });
 
 test('a disk error does not excuse an outage that outlasts a restart', async () => {
   const faults = [{ at: 0.5e9, kind: 'disk/enospc', node: 'n1' }] as const;
-  expect(await run('register', Number.POSITIVE_INFINITY, { script: { faults } })).toEqual({
+  expect(await run('register', Number.POSITIVE_INFINITY, { script: { faults } })).toMatchObject({
     valid: false,
     found: ['never-recovered'],
   });

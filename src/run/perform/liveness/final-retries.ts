@@ -66,19 +66,32 @@ export function withFinalRetries(
     });
   };
 
+  /** Reads the logs again until they have delivered everything. The last round follows the bound, since only that round can show a loss. */
+  const pollAgain = (): Generator => {
+    const began = bound.reading();
+    const round = (): Generator => {
+      status = bound.statusOf({ began, until: state.world.now() }, 'reads');
+      second = newFinale();
+      return second;
+    };
+    return chain(() => {
+      if (status !== 'pending' || !backlog!.any) return null;
+      const waited = state.world.now() - began.time;
+      const left = bound.limitFor('reads') + state.excuses.clockSkew - waited;
+      const longest = Math.max(MAX_OUTAGE, bound.pauseIn({ began }, 0));
+      // Each round reads all messages, so the pauses grow quickly.
+      const pause = Math.min(SECOND + 3 * waited, longest, left > 0 ? left : longest);
+      return phases(sleep(pause), lazily(round), DONE);
+    });
+  };
+
   const awaitBacklog = (): Generator => {
     if (!backlog?.any) return DONE;
-    const began = bound.reading();
-    second = newFinale();
-    const wait = chain(() => {
-      status = bound.statusOf({ began, until: state.world.now() }, 'reads');
-      return status === 'pending' ? sleep(Math.max(MAX_OUTAGE, bound.pauseIn({ began }, 0))) : null;
-    });
     const conclude = (): Generator => {
       if (status === 'undecided' && backlog!.any) doubts.addClockExcuse('some messages were not delivered');
       return DONE;
     };
-    return phases(...(backlog!.progress === undefined ? [wait, second] : [drainAgain()]), lazily(conclude));
+    return phases(backlog.progress === undefined ? pollAgain() : drainAgain(), lazily(conclude));
   };
 
   const isEarlyEmptyPoll = (event: Op, clients: number): boolean => {
