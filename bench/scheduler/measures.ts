@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { WatchedCampaign } from '../../src/cli/serve/watched-campaign.ts';
 import type { RunSummary } from '../../src/search/campaign/chunk.ts';
+import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
 import { CampaignFolder } from '../../src/store/campaign-folder.ts';
 import { SiteFile } from '../../src/store/site-file.ts';
 

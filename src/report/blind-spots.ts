@@ -63,6 +63,19 @@ export function blindSpotLine<Run>(
   return blindSpotText({ name: cutMiddle(name, MAX_SENTENCE_LENGTH), text: line });
 }
 
+/** Sorts blind spots into their groups, the worst first. Those without a group matter only in strict mode. */
+export function byGroup<Spot extends BlindSpot>(
+  spots: readonly Spot[],
+  isStrict: boolean | undefined,
+): { readonly heading: string; readonly members: readonly Spot[] }[] {
+  return [...BLIND_SPOT_GROUPS, ...(isStrict ? [null] : [])]
+    .map((group) => ({
+      heading: group?.replace('-', ' ') ?? 'other blind spots',
+      members: spots.filter((spot) => groupOf(spot) === group),
+    }))
+    .filter(({ members }) => members.length > 0);
+}
+
 /**
  * Lists blind spots under the headings of their groups. Outside strict mode, an incomplete search takes one line, and details are left to
  * the JSON output. `lineOf` formats a blind spot, beginning with `! `.
@@ -72,13 +85,11 @@ export function blindSpotLines<Spot extends BlindSpot>(
   lineOf: (spot: Spot) => string,
   isStrict: boolean | undefined,
 ): string[] {
-  return [...BLIND_SPOT_GROUPS, ...(isStrict ? [null] : [])].flatMap((group) => {
-    const members = spots.filter((spot) => groupOf(spot) === group);
-    if (members.length === 0) return [];
-    const heading = `${group?.replace('-', ' ') ?? 'other blind spots'}:`;
-    if (isStrict || group !== 'incomplete-search') return [heading, ...members.map(lineOf)];
+  return byGroup(spots, isStrict).flatMap(({ heading, members }) => {
+    if (isStrict || groupOf(members[0]!) !== 'incomplete-search')
+      return [`${heading}:`, ...members.map(lineOf)];
     const more = members.length > 1 ? `; --json has ${members.length - 1} more` : '';
-    return [`${heading}${lineOf(members[0]!).slice(1)}${more}`];
+    return [`${heading}:${lineOf(members[0]!).slice(1)}${more}`];
   });
 }
 

@@ -19,8 +19,15 @@ import type { Style } from './style.ts';
 
 /** Formats the faults that were active during a counterexample, one per line. Returns '' if there were none. */
 export function faultTable(proof: Proof, { paint, width }: Style, indent: string): string {
-  const { faults, moreFaults, faultsTitle } = proof;
-  if (faults.length === 0) return '';
+  const { title, rows } = faultRows(proof);
+  return rows.length === 0 ? '' : `${indent}${paint.dim(title)}\n${cutTable(rows, width, indent)}`;
+}
+
+/** The time, kind and description of each fault of a counterexample. */
+export function faultRows({ faults, moreFaults, faultsTitle }: Proof): {
+  readonly title: string;
+  readonly rows: readonly (readonly [string, string, string])[];
+} {
   const omitted =
     faultsTitle === undefined
       ? `, after ${moreFaults} earlier`
@@ -32,7 +39,7 @@ export function faultTable(proof: Proof, { paint, width }: Style, indent: string
     const damaged = fault.damage === undefined ? '' : `; damaged ${describeDamagedFiles(fault.damage)}`;
     return [time, kind, `${describeFault(fault)}${damaged}`] as const;
   });
-  return `${indent}${paint.dim(title)}\n${cutTable(rows, width, indent)}`;
+  return { title, rows };
 }
 
 /** The number of damaged files to name. A power loss can damage thousands. */

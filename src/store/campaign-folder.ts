@@ -3,10 +3,10 @@ import { hostname } from 'node:os';
 import { basename, join } from 'node:path';
 import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
-import { removeFile } from '../core/runtime/remove.ts';
+import { removeFile, removeTree } from '../core/runtime/remove.ts';
 import { renameWithRetries, writeAtomically } from './atomic-write.ts';
 import { eachLine } from './each-line.ts';
-import { type FileLock, lockFile } from './file-lock.ts';
+import { type FileLock, isLocked, lockFile } from './file-lock.ts';
 import { makeFolders } from './make-folders.ts';
 import { ensureFile, hasFile, textIn } from './plain-file.ts';
 import { withStoreErrors } from './store-error.ts';
@@ -14,6 +14,11 @@ import { withStoreErrors } from './store-error.ts';
 const CAMPAIGN_FILE = 'campaign.json';
 const RUNS_FILE = 'runs.jsonl';
 const LOCK_FILE = 'lock';
+const PROGRESS_FILE = 'progress.txt';
+
+/** The campaign's page, and the directory with a page for each finding. */
+export const CAMPAIGN_PAGE = 'report.html';
+export const FINDING_PAGES = 'findings';
 
 /** The content of `campaign.json`, for a running or finished campaign. */
 export interface CampaignRecord {
@@ -50,6 +55,8 @@ export interface CampaignRecord {
   readonly versions?: readonly string[] | undefined;
   /** The systems and their parameters, named as in known-findings files. */
   readonly subjects?: readonly string[] | undefined;
+  /** The `CampaignFacts`. */
+  readonly facts?: object | undefined;
   /** The campaign's tests in the form of spec files, by the IDs that the index uses. */
   readonly cells: Readonly<Record<string, unknown>>;
 }
@@ -81,6 +88,7 @@ export class CampaignFolder {
   }
 
   close(): void {
+    this.writeProgress(undefined);
     this.lock?.release();
     this.lock = undefined;
   }
@@ -130,7 +138,31 @@ export class CampaignFolder {
       const renamed = { ...record, name: basename(kept) };
       writeAtomically(join(kept, CAMPAIGN_FILE), `${JSON.stringify(renamed, null, 2)}\n`);
       if (hasFile(file)) renameWithRetries(file, join(kept, RUNS_FILE));
+      for (const name of [CAMPAIGN_PAGE, FINDING_PAGES])
+        if (existsSync(join(this.path, name))) renameWithRetries(join(this.path, name), join(kept, name));
     });
+  }
+
+  /** Removes the pages of an earlier process, so that a killed campaign does not leave that verdict as its own. */
+  removePages(): void {
+    withStoreErrors(this.store, () => {
+      for (const name of [CAMPAIGN_PAGE, FINDING_PAGES]) removeTree(join(this.path, name));
+    });
+  }
+
+  /** Publishes or removes the progress line. An error is ignored, since only live pages read that line. */
+  writeProgress(line: string | undefined): void {
+    if (!this.lock?.isHeld()) return;
+    const file = join(this.path, PROGRESS_FILE);
+    try {
+      if (line === undefined) removeFile(file);
+      else writeAtomically(file, line);
+    } catch {}
+  }
+
+  /** The latest progress line of a running campaign. */
+  progress(): string | undefined {
+    return textIn(join(this.path, PROGRESS_FILE));
   }
 
   /** Appends lines. If the write fails, none of them is kept. */
@@ -159,14 +191,15 @@ export class CampaignFolder {
     withStoreErrors(this.store, () => truncateSync(file, completeLength));
   }
 
-  /** Whether a process holds the lock, or was killed while holding it. */
-  isOpen(): boolean {
-    return existsSync(join(this.path, LOCK_FILE));
-  }
-
-  /** The time at which the last run was added, in ms since 1970. Undefined if there is no run yet. */
-  lastRunAt(): number | undefined {
-    return statSync(join(this.path, RUNS_FILE), { throwIfNoEntry: false })?.mtimeMs;
+  /** Whether a process is running the campaign. */
+  isLocked(): boolean {
+    const file = join(this.path, LOCK_FILE);
+    try {
+      return hasFile(file) && isLocked(file);
+    } catch {
+      // The campaign has just ended, or the store was copied to a file system without locks.
+      return false;
+    }
   }
 
   /** When the record was written, ms since 1970. */

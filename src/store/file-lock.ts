@@ -42,6 +42,17 @@ export function lockFile(path: string, owner: string): FileLock | undefined {
   }
 }
 
+/** Whether a process holds the lock on an existing file. It changes nothing on disk. */
+export function isLocked(path: string): boolean {
+  const fd = IS_WINDOWS ? openExclusive(path, constants.O_RDONLY) : openSync(path, constants.O_RDONLY);
+  if (fd === undefined) return true;
+  try {
+    return !IS_WINDOWS && !flock(fd, LOCK_SH);
+  } finally {
+    closeSync(fd);
+  }
+}
+
 /** Deletes and unlocks the file. A process that has opened it meanwhile notices the deletion through `isHeld`. */
 function release(fd: number, path: string): void {
   // Windows can delete the file only after it is closed, and fails if another process has locked it since.
@@ -57,10 +68,10 @@ function release(fd: number, path: string): void {
 
 /** Opens and locks a file. Returns undefined if it is already locked. */
 function openToLock(path: string): number | undefined {
-  if (IS_WINDOWS) return openExclusive(path);
+  if (IS_WINDOWS) return openExclusive(path, constants.O_RDWR | constants.O_CREAT);
   const fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o666);
   try {
-    if (flock(fd)) return fd;
+    if (flock(fd, LOCK_EX)) return fd;
   } catch (error) {
     closeSync(fd);
     throw error;
@@ -72,24 +83,25 @@ function openToLock(path: string): number | undefined {
 /** The libuv flag that opens a file exclusively on Windows. */
 const UV_FS_O_EXLOCK = 0x1000_0000;
 
-function openExclusive(path: string): number | undefined {
+function openExclusive(path: string, flags: number): number | undefined {
   try {
-    return openSync(path, constants.O_RDWR | constants.O_CREAT | UV_FS_O_EXLOCK);
+    return openSync(path, flags | UV_FS_O_EXLOCK);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EBUSY') return undefined;
     throw error;
   }
 }
 
+const LOCK_SH = 1;
 const LOCK_EX = 2;
 const LOCK_NB = 4;
 
 /** Calls flock(2), which Node does not expose. Returns false if the file is already locked. */
-function flock(fd: number): boolean {
+function flock(fd: number, kind: number): boolean {
   const koffi = loadKoffi();
   // Load the symbol from this process, so that the C library's file name does not matter.
   const call = koffi.load(null).func('int flock(int fd, int operation)');
-  if (call(fd, LOCK_EX | LOCK_NB) === 0) return true;
+  if (call(fd, kind | LOCK_NB) === 0) return true;
   const errno = koffi.errno();
   if (errno === koffi.os.errno.EWOULDBLOCK || errno === koffi.os.errno.EAGAIN) return false;
   const [code] = Object.entries(koffi.os.errno).find(([, number]) => number === errno) ?? [`errno ${errno}`];

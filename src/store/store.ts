@@ -138,6 +138,12 @@ export class Store {
     return statUserPath(folder)?.isDirectory() ? readdirSync(folder) : [];
   }
 
+  /** Whether a run with this ID is stored. An ID from an untrusted source cannot name a directory outside the store. */
+  has(id: string): boolean {
+    const folder = resolve(this.folderOf(id));
+    return dirname(folder) === resolve(this.runs) && statUserPath(folder)?.isDirectory() === true;
+  }
+
   /** Returns the directory for a run ID, whether or not it exists. */
   folderOf(id: string): string {
     return join(this.runs, id);

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { WatchedCampaign } from '../../src/cli/serve/watched-campaign.ts';
+import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
 import { readKnownFindings } from '../../src/search/findings/known-findings.ts';
 import { keepProjects, project } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
@@ -109,7 +109,7 @@ test('waits', async ({ sometimes, sleep }) => {
   expect(code).toBe(2);
   expect(readFileSync(join(directory, 'out.xml'), 'utf8')).toContain('tests="1" failures="0" errors="1"');
   const { results } = JSON.parse(readFileSync(join(directory, 'out.sarif'), 'utf8')).runs[0];
-  expect(results).toMatchObject([{ message: { text: expect.stringContaining('with blind spots') } }]);
+  expect(results).toMatchObject([{ message: { text: expect.stringContaining('has blind spots') } }]);
 });
 
 test('mistakes are reported before any run', async () => {

@@ -243,6 +243,6 @@ test('a campaign file with a test that never ran is unknown', async () => {
     await momus('campaign', at('campaign.yaml'), '--threads', '1', '--store', at('store')),
   ).toMatchObject({
     code: 2,
-    out: expect.stringMatching(/\? unknown: \d+ of \d+ tests never ran/),
+    out: expect.stringMatching(/\? no verdict, because \d+ of \d+ tests never ran/),
   });
 });

@@ -1,6 +1,8 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { counted } from '../../core/text/counts.ts';
+import type { CampaignState } from '../../search/campaign/campaign-state.ts';
+import { WatchedCampaign } from '../../search/campaign/watched-campaign.ts';
 import type { Finding } from '../../search/findings/finding.ts';
 import { isSpecific } from '../../search/findings/symptoms.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
@@ -11,7 +13,6 @@ import { choose } from '../flags/choose.ts';
 import type { AcceptFlags } from '../flags/flags.ts';
 import { addKnownFindings, knownFindingsOf, whyUnacceptable } from '../flags/known-findings.ts';
 import { findingName } from '../reports/finding-list.ts';
-import { type CampaignState, WatchedCampaign } from '../serve/watched-campaign.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const DEFAULT_FILE = 'known.yaml';

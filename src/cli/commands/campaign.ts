@@ -1,14 +1,11 @@
-import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign, Guidance } from '../../core/spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
 import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
-import { quoted } from '../../core/spec/quoted.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
 import { counted } from '../../core/text/counts.ts';
 import { parseDuration } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
-import type { Pointer } from '../../report/judged-run.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { registry } from '../../run/registry.ts';
@@ -16,13 +13,13 @@ import { registryWithAll } from '../../run/user-files/registry-with.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
 import { buildId } from '../../search/campaign/build.ts';
 import { builtInCampaign } from '../../search/campaign/built-in.ts';
+import type { CampaignState, Ending } from '../../search/campaign/campaign-state.ts';
 import type { Executor } from '../../search/campaign/chunk.ts';
 import { localExecutor } from '../../search/campaign/local-executor.ts';
 import { queueExecutor } from '../../search/campaign/queue/queue-executor.ts';
-import { CampaignRun, type Ending } from '../../search/campaign/run-campaign.ts';
+import { CampaignRun } from '../../search/campaign/run-campaign.ts';
 import type { Finding } from '../../search/findings/finding.ts';
 import { isFile } from '../../store/plain-file.ts';
-import { REPORT_FILE } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
 import type { StoreError } from '../../store/store-error.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -36,36 +33,31 @@ import {
 import { knownFindingsOf, updateKnownFindings } from '../flags/known-findings.ts';
 import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
-import type { Extension } from '../reports/campaign-advice.ts';
+import { writeCampaignPages } from '../pages/write-pages.ts';
 import { printCampaignJson } from '../reports/campaign-json.ts';
-import { exitCodeOf, hasUndecidedTest, uncoveredTests, untestedIn } from '../reports/campaign-outcome.ts';
+import { exitCodeOf, hasUndecidedTest } from '../reports/campaign-outcome.ts';
 import { liveView, progressLine } from '../reports/campaign-progress.ts';
 import { campaignReport } from '../reports/campaign-report.ts';
+import { type CampaignResult, resultOf } from '../reports/campaign-result.ts';
 import {
   type Failure,
   type PageOptions,
   REPLAY_OVERTIME,
   writeFailurePages,
 } from '../reports/failure-pages.ts';
-import {
-  type FindingReport,
-  findingName,
-  isFailing,
-  MAX_FINDINGS,
-  needsOf,
-  originOf,
-} from '../reports/finding-list.ts';
+import { findingName, isFailing, MAX_FINDINGS, needsOf, originOf } from '../reports/finding-list.ts';
 import { findingSuite } from '../reports/finding-suite.ts';
-import { nativePointers } from '../reports/native-runs.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { withLiveView } from '../terminal/live-view.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { undeclaredIn } from './doctor/undeclared.ts';
-import { replayOf } from './replay/replay-of.ts';
 
 /** The built-in campaign must find every seeded bug within this many seeds. */
 const SEEDS_PER_BUG = 200;
+
+/** How often the progress line is published for live pages, in ms. */
+const PROGRESS_INTERVAL = 2_000;
 
 /** `momus campaign`: runs many tests and reports. Returns the exit code. */
 export async function campaign(
@@ -88,52 +80,41 @@ export async function campaign(
   const knownFindings = knownFindingsOf(flags, planned);
   const store = new Store(flags.store);
   store.prepare();
+  const options = {
+    knownFile: flags.known ?? flags.updateKnown,
+    updatesKnown: flags.updateKnown !== undefined,
+    extension: tests.some(({ draw }) => draw) ? await extensionOf(file!, flags) : undefined,
+  };
   const executor = await executorOf(flags, planned, terminal);
-  const run = new CampaignRun(
-    planned,
-    store,
-    flags.fresh ?? false,
-    knownFindings,
-    flags.known ?? flags.updateKnown,
-  );
+  const run = new CampaignRun(planned, store, flags.fresh ?? false, knownFindings, options);
   if (!flags.json) terminal.out(`${wrap(intro(run, executor), terminal.width)}\n`);
   for (const variant of planned.omitted ?? []) terminal.err(`not testing ${variant}`);
   const ending = await runWithLiveView(run, executor, terminal).finally(() => executor.close());
-  const isInterrupted = ending === 'interrupted';
-  const writePages = (options: PageOptions) =>
-    flags.report &&
+  const writeRunReports = (options: PageOptions) =>
     writeFailurePages(unexpectedFailures(run), store, { ...options, most: MAX_FINDINGS }, terminal);
-  // A page needs a replay, for which the summary must not wait once the time is up.
+  // The report of a run needs a replay, for which the summary must not wait once the time is up.
   const isOutOfTime = run.elapsed >= run.limit;
-  const mayWritePages = !isInterrupted && ending !== 'store';
-  if (mayWritePages && !isOutOfTime) await writePages({ isQuiet: true, json: flags.json });
-  const findings = {
-    ...findingReport(run, store, terminal),
-    ...(flags.updateKnown && { accept: undefined }),
-  };
-  const exitCode = exitCodeOf(run, flags.updateKnown !== undefined);
-  if (flags.json) printCampaignJson(run, findings, terminal);
-  else {
-    const extension = run.isGeneral ? await extensionOf(file!, flags) : undefined;
-    terminal.out(campaignReport(run, { ending, exitCode, findings, extension }, terminal));
-  }
+  const hasPages = flags.report && ending !== 'store';
+  const mayReplay = hasPages && ending !== 'interrupted';
+  if (mayReplay && !isOutOfTime) await writeRunReports({ isQuiet: true, json: flags.json });
+  const { state } = run;
+  const location = { store, momus: terminal.momus };
+  const result = resultOf(state, location);
+  if (flags.json) printCampaignJson(run, result, terminal);
+  else terminal.out(campaignReport(result, terminal));
   printUsageErrors(run, terminal);
   let problem: unknown = run.storeError && stoppedBy(run.storeError, run);
   try {
-    writeReportFiles(
-      run,
-      { file, findings, isInterrupted: isInterrupted || ending === 'store' },
-      flags,
-      terminal,
-    );
+    writeReportFiles(state, result, file, flags, terminal);
   } catch (error) {
     problem ??= error;
   }
   // The paths go to standard error, as with --json, so that the verdict ends the output.
-  if (mayWritePages && isOutOfTime) await writePages({ replayTime: REPLAY_OVERTIME, json: true });
-  if (problem === undefined) return isInterrupted ? EXIT.interrupted : exitCode;
+  if (mayReplay && isOutOfTime) await writeRunReports({ replayTime: REPLAY_OVERTIME, json: true });
+  if (hasPages) await writeCampaignPages(state, store, terminal);
+  if (problem === undefined) return result.exitCode;
   // A violation or a crash takes precedence over a file that could not be written.
-  const worst = exitCodeOf(run, false);
+  const worst = exitCodeOf({ ...state, facts: { ...state.facts, updatesKnown: false } });
   if (
     !(problem instanceof UsageError) ||
     planned.expect !== 'valid' ||
@@ -154,32 +135,22 @@ function stoppedBy(error: StoreError, { campaign: { name }, tally }: CampaignRun
 
 /** Writes the reports for CI, and updates the known-findings file. Throws a `UsageError`. */
 function writeReportFiles(
-  run: CampaignRun,
-  {
-    file,
-    findings,
-    isInterrupted,
-  }: { file: string | undefined; findings: FindingReport; isInterrupted: boolean },
+  state: CampaignState,
+  result: CampaignResult,
+  file: string | undefined,
   flags: CampaignFlags,
   terminal: Terminal,
 ): void {
-  if (run.campaign.expect !== 'valid') return;
-  const suite = findingSuite(findings, {
-    name: run.campaign.name,
-    file: [file, flags.known, flags.updateKnown].find((path) => path !== undefined && isFile(path)) ?? file!,
-    seconds: run.elapsed / 1e3,
-    isInterrupted,
-    unreached: uncoveredTests(run),
-    untested: untestedIn(run),
-  });
-  writeReports(suite, flags, terminal);
+  if (result.expectsBugs) return;
+  const alerted = [file, flags.known, flags.updateKnown].find((path) => path !== undefined && isFile(path));
+  writeReports(findingSuite(result, alerted ?? file!, state.elapsedMs / 1e3), flags, terminal);
   if (flags.updateKnown === undefined) return;
-  const added = updateKnownFindings(flags.updateKnown, findings.findings, hasUndecidedTest(run));
+  const added = updateKnownFindings(flags.updateKnown, result.findings.findings, hasUndecidedTest(state));
   terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
 }
 
 /** Chooses the change that would add most to a general campaign. */
-async function extensionOf(system: string, flags: CampaignFlags): Promise<Extension> {
+async function extensionOf(system: string, flags: CampaignFlags): Promise<string> {
   if (flags.workload !== undefined) return 'leave out --workload';
   const [first] = (isPath(system) && (await undeclaredIn(system))) || [];
   if (first !== undefined)
@@ -243,8 +214,9 @@ async function runWithLiveView(run: CampaignRun, executor: Executor, terminal: T
           : terminal.paintErr.yellow(`! documented: ${text}`),
       );
     };
+    const timer = setInterval(() => run.folder.writeProgress(view.line()), PROGRESS_INTERVAL);
     const { result } = await interruptible(stop, { ...terminal, err: printAbove }, () =>
-      run.perform(executor, { onFinding }),
+      run.perform(executor, { onFinding }).finally(() => clearInterval(timer)),
     );
     return result;
   });
@@ -269,39 +241,6 @@ function intro(
         : `starting over: the interrupted campaign ran on another build of Momus, ${otherBuild}`,
     );
   return lines.join('\n');
-}
-
-function findingReport(
-  { tests, tally, known: knownFindings, subjects, storeError, versions }: CampaignRun,
-  store: Store,
-  terminal: Terminal,
-): FindingReport {
-  const pointersOf = (finding: Finding): Pointer[] => {
-    const { smallest: run, fastest } = finding;
-    const { seed, testId, native } = fastest;
-    const { resolved, draw } = tests.get(testId)!;
-    // A drawn run depends on earlier runs, so its seed does not identify it.
-    const isLost = run === undefined && draw !== undefined && storeError !== undefined;
-    const replay = isLost
-      ? 'impossible, because the run could not be stored'
-      : replayOf({ seed, run }, draw?.(seed) ?? resolved, store, terminal);
-    const page = run === undefined ? undefined : join(store.folderOf(run), REPORT_FILE);
-    return [
-      ...(native?.notReproduced !== undefined && run === fastest.run ? [] : [['replay', replay] as const]),
-      ...nativePointers(finding, tally.native, store),
-      ...(page !== undefined && isFile(page) ? [['report', page] as const] : []),
-    ];
-  };
-  const unseen = tally.findings.unseen(new Set(subjects));
-  return {
-    findings: tally.findings.all,
-    unseen,
-    versions,
-    accept: `${terminal.momus} accept --reason TEXT${store.named === undefined ? '' : ` --store ${quoted(store.named)}`}`,
-    hasKnown: knownFindings !== undefined,
-    runs: tally.total.runs,
-    pointersOf,
-  };
 }
 
 /**

@@ -56,7 +56,7 @@ export const CAMPAIGN = {
   ...FINDING_REPORTS,
   ...STRICT,
   ...STORE,
-  '--no-report': 'write no HTML reports (by default each new finding gets one)',
+  '--no-report': 'write no HTML reports (by default the campaign and each new finding get one)',
   '--json': 'print a line of JSON for each test, and one for each finding',
   ...IN_CONTAINER,
 } as const;

@@ -1,4 +1,4 @@
-// The details of a campaign that `--json` and `momus serve` show, and its summary does not.
+// The details of a campaign that `--json` and its page show, and its summary does not.
 import { counted, grouped } from '../../core/text/counts.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
 import type { Tally } from '../../search/campaign/tally.ts';
@@ -37,7 +37,7 @@ export function avoidedIn({ draws, findings }: Tally): Avoided[] {
     .sort((a, b) => b.avoidedIn - a.avoidedIn);
 }
 
-/** Describes the details, one per line. */
+/** Describes the details, one per line. The pairs of faults are only counted. */
 export function detailLines(tally: Tally): string[] {
   const { draws, plan, native, blindSpots } = tally;
   const pairs = plan && draws.pairsIn(plan);
@@ -46,7 +46,7 @@ export function detailLines(tally: Tally): string[] {
     ...(pairs === undefined || pairs.neverMet.length === 0
       ? []
       : [
-          `${pairs.neverMet.length} of ${counted(pairs.possible, 'pair')} of faults never shared a run: ${pairs.neverMet.join(', ')}`,
+          `${pairs.neverMet.length} of ${counted(pairs.possible, 'pair')} of faults never shared a run; --json lists them`,
         ]),
     ...avoidedIn(tally).map(
       ({ name, avoidedIn, usedIn, findings }) =>
@@ -63,7 +63,6 @@ export function detailLines(tally: Tally): string[] {
     ...remarkLines({
       closedGaps: [...tally.tests.values()].flatMap((test) => test.blindSpots.closedGaps),
       excusedExits: blindSpots.excusedExits,
-      limits: blindSpots.limits,
     }),
   ];
 }

@@ -6,24 +6,26 @@ import { storedFinding, TEST_ID } from '../../search/campaign/stored-names.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { apiCoverageOf, avoidedIn } from './campaign-details.ts';
-import { asExpected } from './campaign-outcome.ts';
-import type { FindingReport } from './finding-list.ts';
+import type { CampaignResult } from './campaign-result.ts';
+import { countsByStatus } from './finding-list.ts';
 
 /** Prints a line for each test of a campaign, and then for each finding. */
 export function printCampaignJson(
-  { campaign: planned, tests, tally, sites, stopped }: CampaignRun,
-  report: FindingReport,
+  { tests, tally, sites, stopped }: CampaignRun,
+  result: CampaignResult,
   terminal: Terminal,
 ): void {
-  for (const [id, test] of tests) {
+  const { name, verdict, exitCode, findings: report } = result;
+  const campaign = { name, ...verdict, exitCode, runs: result.counts, findings: countsByStatus(report) };
+  for (const { id, valid } of result.tests) {
+    const test = tests.get(id)!;
     const { kinds, blindSpots: spots, failedProbes, ...counts } = tally.tests.get(id)!;
     const stoppedSeeds = stopped.all.filter((run) => run.testId === id).map(({ seed }) => seed);
     const { seed: _, ...spec } = publicSpec(test.resolved.spec);
-    const isExpected = asExpected(test.resolved.spec, tally.tests.get(id)!, planned);
     terminal.out(
       jsonOutput({
         [TEST_ID]: id,
-        asExpected: isExpected,
+        asExpected: valid === true,
         ...counts,
         ...(failedProbes > 0 && { failedProbes }),
         kinds: Object.fromEntries(kinds),
@@ -48,6 +50,7 @@ export function printCampaignJson(
           growth: tally.novelty.growth,
         }),
         api: apiCoverageOf(tally, test.resolved.spec.system),
+        campaign,
         spec,
       }),
     );

@@ -1,3 +1,4 @@
+// The rules that give a campaign its exit code.
 import type { BlindSpot } from '../../../checkers/checker.ts';
 import { groupOf } from '../../../checkers/glossary/blind-spots.ts';
 import {
@@ -8,11 +9,16 @@ import {
 } from '../../core/spec/blind-spots.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { counted, grouped } from '../../core/text/counts.ts';
+import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import type { RunSummary } from '../../search/campaign/chunk.ts';
-import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
 import type { TestCounts } from '../../search/campaign/tally.ts';
+import type { Finding } from '../../search/findings/finding.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isCertain, isFailing } from './finding-list.ts';
+
+/** A drawn test must lack something in this many runs before that counts, since one draw may leave little room for its operations. */
+const MIN_DRAWS = 3;
 
 /** Whether a test's results match the campaign's expectation. */
 export function asExpected(
@@ -34,80 +40,80 @@ export function hasFailure({ runs, valid, failedProbes }: TestCounts): boolean {
  * Returns the exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. A campaign with
  * seeded bugs passes only if it finds them all.
  */
-export function exitCodeOf(run: CampaignRun, isUpdated: boolean): number {
-  const { campaign: planned, tests, tally, known: knownFindings } = run;
-  if (planned.expect === 'bugs-found') {
-    const isExpected = [...tests].every(([id, { resolved }]) =>
-      asExpected(resolved.spec, tally.tests.get(id)!, planned),
-    );
-    return isExpected ? EXIT.valid : EXIT.invalid;
-  }
-  const failing = tally.findings.all.filter(
-    (finding) =>
-      finding.valid === 'crashed' ||
-      ((!isUpdated || finding.fastest.isUnconfirmed) && isFailing(finding, knownFindings !== undefined)),
-  );
+export function exitCodeOf(state: CampaignState): number {
+  const { record, tally } = state;
+  if (record.expect === 'bugs-found')
+    return [...tally.specs].every(([id, spec]) => asExpected(spec, tally.tests.get(id)!, record))
+      ? EXIT.valid
+      : EXIT.invalid;
+  const failing = failingFindings(state);
   if (failing.some(isCertain)) return EXIT.invalid;
   const crashes = failing.filter(({ valid }) => valid === 'crashed');
   if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
-  return failing.length > 0 ||
-    tally.total.runs === 0 ||
-    hasUndecidedTest(run) ||
-    untestedIn(run) > 0 ||
-    uncoveredTests(run) > 0
-    ? EXIT.unknown
-    : EXIT.valid;
+  return failing.length > 0 || whyUnverified(state) !== undefined ? EXIT.unknown : EXIT.valid;
 }
 
-/** A drawn test must lack something in this many runs before that counts, since one draw may leave little room for its operations. */
-const MIN_DRAWS = 3;
-
-/** The blind spots which show that a test did not verify what it declared. The faults of a drawn test are Momus's choice. */
-export function unverifiedIn({ tests, tally }: CampaignRun): SharedBlindSpot<RunSummary>[] {
-  const tested = [...tests].flatMap(([id, { draw, resolved }]) => {
-    const { runs, blindSpots } = tally.tests.get(id)!;
-    const spots = unverified(blindSpots.lasting, resolved.spec);
-    const isDrawn = draw !== undefined;
-    return runs === 0
-      ? []
-      : { isDrawn, spots: spots.filter((spot) => !isDrawn || groupOf(spot) !== 'no-fault') };
-  });
-  const isEverywhere = ({ name }: BlindSpot) =>
-    tested.every(({ spots }) => spots.some((spot) => spot.name === name));
-  return tested.flatMap(({ isDrawn, spots }) =>
-    spots.filter((spot) => !isDrawn || spot.runs >= MIN_DRAWS || isEverywhere(spot)),
+/** The findings that make the campaign fail. */
+export function failingFindings({ record, facts, tally }: CampaignState): Finding[] {
+  return tally.findings.all.filter(
+    (finding) =>
+      finding.valid === 'crashed' ||
+      ((!facts.updatesKnown || finding.fastest.isUnconfirmed) &&
+        isFailing(finding, record.known !== undefined)),
   );
 }
 
-/** Whether all runs of some test were `unknown`. No known finding excuses that. */
-export function hasUndecidedTest({ tests, tally }: CampaignRun): boolean {
-  return [...tests].some(([id, { draw }]) => {
-    const { runs, unknown } = tally.tests.get(id)!;
-    return runs === unknown && runs >= (draw === undefined ? 1 : MIN_DRAWS);
+/** Why a campaign cannot pass even without a finding, as a clause. Undefined if it can. */
+export function whyUnverified(state: CampaignState): string | undefined {
+  const { record, tally } = state;
+  if (tally.total.runs === 0) return 'no run finished';
+  // A general campaign may only sample its tests, but a known crash during the boot leaves all of them untested.
+  if (record.isGeneral && hasTestedNothing(state)) return 'no run tested anything';
+  const untested = record.isGeneral ? 0 : [...tally.tests.values()].filter(({ runs }) => runs === 0).length;
+  if (untested > 0) return `${grouped(untested)} of ${counted(tally.tests.size, 'test')} never ran`;
+  const { size } = uncoveredTests(state);
+  const mode = tally.specs.values().some(({ strict }) => strict) ? ' in strict mode' : '';
+  if (size > 0) return `${counted(size, 'test')} ${size === 1 ? 'has' : 'have'} blind spots${mode}`;
+  return hasUndecidedTest(state) ? 'all runs of a test were unknown' : undefined;
+}
+
+/** The blind spots which show that a test did not verify what it declared. The faults of a drawn test are Momus's choice. */
+export function unverifiedIn({ record: { isGeneral }, tally }: CampaignState): SharedBlindSpot<RunSummary>[] {
+  const tested = [...tally.specs].flatMap(([id, spec]) => {
+    const { runs, blindSpots } = tally.tests.get(id)!;
+    const spots = unverified(blindSpots.lasting, spec);
+    return runs === 0 ? [] : [spots.filter((spot) => !isGeneral || groupOf(spot) !== 'no-fault')];
   });
+  const isEverywhere = ({ name }: BlindSpot) =>
+    tested.every((spots) => spots.some((spot) => spot.name === name));
+  return tested.flat().filter((spot) => !isGeneral || spot.runs >= MIN_DRAWS || isEverywhere(spot));
+}
+
+/** Whether all runs of some test were `unknown`. No known finding excuses that. */
+export function hasUndecidedTest({ record, tally }: CampaignState): boolean {
+  const least = record.isGeneral ? MIN_DRAWS : 1;
+  return tally.tests.values().some(({ runs, unknown }) => runs === unknown && runs >= least);
 }
 
 /** Whether no run of servers has both performed operations and reached a verdict. */
-export function hasTestedNothing({ tally: { total } }: CampaignRun): boolean {
+export function hasTestedNothing({ tally: { total } }: CampaignState): boolean {
   return total.valid === 0 && (total.invalid === 0 || total.operations === 0);
 }
 
-/** Counts the tests of a campaign file that have no run. A general campaign may only sample its tests. */
-export function untestedIn(run: CampaignRun): number {
-  const { tests, tally } = run;
-  // A known crash during the boot leaves all tests of a general campaign untested.
-  if (run.isGeneral && hasTestedNothing(run)) return tests.size;
-  return [...tests].filter(([id, { draw }]) => draw === undefined && tally.tests.get(id)!.runs === 0).length;
+/** The IDs of the tests that are `unknown` because no run covered a goal, gap, guarantee or capability. */
+export function uncoveredTests(state: CampaignState): Set<string> {
+  const { facts, tally } = state;
+  const ids = new Set(unverifiedIn(state).map(({ first }) => first.testId));
+  for (const [id, spec] of tally.specs)
+    if (
+      intolerable(tally.tests.get(id)!.blindSpots.uncovered, spec).length > 0 ||
+      tally.coverage.failsStrictMode(spec, facts.isOpenEnded === true)
+    )
+      ids.add(id);
+  return ids;
 }
 
-/** Counts the tests that are `unknown` because no run covered a goal, gap, guarantee or capability. */
-export function uncoveredTests(run: CampaignRun): number {
-  const { tests, tally, isOpenEnded } = run;
-  const unverifiedTests = new Set(unverifiedIn(run).map(({ first }) => first.testId));
-  return [...tests].filter(
-    ([id, { resolved }]) =>
-      unverifiedTests.has(id) ||
-      intolerable(tally.tests.get(id)!.blindSpots.uncovered, resolved.spec).length > 0 ||
-      tally.coverage.failsStrictMode(resolved.spec, isOpenEnded),
-  ).length;
+/** Whether the campaign is running, or was stopped by something other than its own rules. */
+export function isUnfinished({ ending }: Pick<CampaignState, 'ending'>): boolean {
+  return ending === undefined || ending === 'interrupted' || ending === 'store';
 }

@@ -51,7 +51,7 @@ function progress(run: CampaignRun, executor: Workers): string[] {
   const { tally, total, tests, testsDone, phase } = run;
   const { where } = executor;
   const { runs } = tally.total;
-  const rate = (runs - run.resumed) / (run.elapsedNow / 1e3);
+  const rate = rateOf(runs, run.elapsed);
   // Early estimates are unreliable: runs vary in length, and the threads have only just started.
   const left = run.elapsedNow < STABLE_RATE_AFTER_MS ? undefined : timeLeft(run, rate);
   return [
@@ -99,6 +99,11 @@ export function liveView(run: CampaignRun, executor: Workers, { paint, width }: 
           .map((line) => paint.red(cut(line, width)))),
     ...(omitted > 0 ? [`  and ${omitted} more`] : []),
   ];
+}
+
+/** Runs per second, over the whole campaign. */
+export function rateOf(runs: number, elapsedMs: number): number {
+  return elapsedMs === 0 ? 0 : runs / (elapsedMs / 1e3);
 }
 
 /** Formats a rate: `45.2 runs/s`, or `4.4 runs/min` if a run takes longer than a second. */

@@ -171,14 +171,26 @@ function byLikelyBug(findings: readonly Finding[]): Finding[][] {
   );
 }
 
-/** The number of entries that these findings have in a list. */
-export function countEntries(findings: readonly Finding[]): number {
-  return byLikelyBug(findings).length;
+/** The numbers of findings by status. Every format counts IDs, however it groups them. */
+export function countsByStatus({
+  findings,
+}: Pick<FindingReport, 'findings'>): Record<Finding['status'], number> {
+  const counts = { new: 0, known: 0, documented: 0 };
+  for (const { status } of findings) counts[status]++;
+  return counts;
+}
+
+/** Formats these numbers: `findings in etcd 3.5.21: 2 new, 1 known, 0 documented`. */
+export function findingTotals(report: FindingReport): string {
+  const { hasKnown, versions = [] } = report;
+  const counts = Object.entries(countsByStatus(report)).filter(([status]) => hasKnown || status !== 'known');
+  const subject = versions.length > 0 ? ` in ${printable(versions.join(', '))}` : '';
+  return `findings${subject}: ${counts.map(([status, count]) => `${count} ${status}`).join(', ')}`;
 }
 
 /** Formats new findings and documented weaknesses in full, then one line for each known finding, seen or not, and then their numbers. */
 export function findingList(report: FindingReport, style: Style): string {
-  const { findings, unseen, hasKnown, runs, versions = [] } = report;
+  const { findings, unseen, hasKnown, runs } = report;
   const { paint, width } = style;
   const withStatus = (status: Finding['status']) => findings.filter((finding) => finding.status === status);
   const line = (id: string, text: string, note = '') =>
@@ -208,13 +220,8 @@ export function findingList(report: FindingReport, style: Style): string {
   const unseenLines = unseen.map(({ id, finding, reason, link }) =>
     line(id, finding ?? reason ?? link ?? ''),
   );
-  const counts = [
-    `${countEntries(withStatus('new'))} new`,
-    ...(hasKnown ? [`${known.length} known`] : []),
-    `${countEntries(withStatus('documented'))} documented`,
-  ];
   const totals = [
-    `findings${versions.length > 0 ? ` in ${printable(versions.join(', '))}` : ''}: ${counts.join(', ')}`,
+    findingTotals(report),
     ...(report.accept && findings.some((one) => isCertain(one) && isFailing(one, hasKnown))
       ? [paint.dim(wrap(`To fail only on other findings: ${report.accept}`, width, '  '))]
       : []),

@@ -1,51 +1,32 @@
 import { counted } from '../../core/text/counts.ts';
+import { byGroup } from '../../report/blind-spots.ts';
 import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
 import type { Finding } from '../../search/findings/finding.ts';
-import {
-  evidenceOf,
-  type FindingReport,
-  factsOf,
-  findingName,
-  frequencyOf,
-  isFailing,
-} from './finding-list.ts';
+import type { CampaignResult } from './campaign-result.ts';
+import { evidenceOf, factsOf, findingName, frequencyOf, isFailing } from './finding-list.ts';
 
 const MAX_NAME_LENGTH = 200;
 
-/** The facts about a campaign that JUnit, SARIF and GitHub reports need. */
-export interface ReportedCampaign {
-  readonly name: string;
-  /** The file to which alerts are attached: the campaign file, the system's module, or the known-findings file. */
-  readonly file: string;
-  readonly seconds: number;
-  readonly isInterrupted: boolean;
-  /** The number of tests that are `unknown` because of a goal or gap that no run covered. */
-  readonly unreached: number;
-  /** The number of tests of a campaign file that have no run. */
-  readonly untested?: number;
-}
-
 /**
  * Converts a campaign to a test suite: one case for the campaign itself, one per finding, and one per known finding that
- * was not seen.
+ * was not seen. `file` is where alerts are attached: the campaign file, the system's module, or the known-findings file.
  */
-export function findingSuite(
-  report: FindingReport,
-  { name, file, seconds, isInterrupted, unreached, untested = 0 }: ReportedCampaign,
-): Suite {
+export function findingSuite(result: CampaignResult, file: string, seconds: number): Suite {
+  const { name, findings: report, verdict, unverified, isUnfinished, blindSpots } = result;
   const { findings, unseen, runs, hasKnown } = report;
   const defaults = { file, kind: '', explanation: '', seconds: 0 };
   const ending: Pick<SuiteCase, 'state' | 'found'> & Partial<SuiteCase> =
-    isInterrupted || unreached + untested === 0
-      ? { state: isInterrupted ? 'stopped' : 'passed', found: counted(runs, 'run') }
-      : {
-          state: 'unknown',
-          found:
-            untested > 0
-              ? `${counted(untested, 'test')} never ran`
-              : `unknown: ${counted(unreached, 'test')} with blind spots`,
-          kind: 'unknown',
-        };
+    isUnfinished || unverified === undefined
+      ? { state: isUnfinished ? 'stopped' : 'passed', found: counted(runs, 'run') }
+      : { state: 'unknown', found: `no verdict, because ${unverified}`, kind: 'unknown' };
+  // As `blindSpots`, they would each open an alert.
+  const remarks = [
+    `verdict: ${verdict.text}`,
+    ...(verdict.advice === '' ? [] : [verdict.advice]),
+    ...byGroup([...blindSpots.ofCampaign, ...blindSpots.ofRuns], blindSpots.isStrict).flatMap(({ members }) =>
+      members.map(({ line }) => `blind spot:${line.slice(1)}`),
+    ),
+  ];
   const caseOf = (finding: Finding): SuiteCase => {
     const { id, status, valid, kinds } = finding;
     const summary = evidenceOf(finding, MAX_NAME_LENGTH);
@@ -65,7 +46,7 @@ export function findingSuite(
     name,
     noun: 'check',
     cases: [
-      { ...defaults, ...ending, seconds },
+      { ...defaults, ...ending, remarks, seconds },
       ...findings.map(caseOf),
       ...unseen.map(
         ({ id, finding = id }): SuiteCase => ({

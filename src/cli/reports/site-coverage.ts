@@ -29,20 +29,23 @@ export function siteCoverageOfRuns(
 }
 
 /** Says at how many of a system's sites and steps of recoveries a fault was injected, and lists the next sites. */
-export function formatSiteCoverage(system: string, coverage: SiteCoverage, { paint, width }: Style): string {
+export function siteLines(system: string, coverage: SiteCoverage): string[] {
   const { reached, crashed, trials, untried, file, steps } = coverage;
   const headline = `${sanitizeName(system)}: injected a kill or a power loss at ${grouped(crashed)} of ${counted(reached, 'site')}, ${counted(trials, 'trial')} in all`;
-  const listed = untried
-    .slice(0, MAX_UNTRIED)
-    .map((name) => cut(`  not tried yet: ${sanitizeName(name)}`, width));
+  const listed = untried.slice(0, MAX_UNTRIED).map((name) => `  not tried yet: ${sanitizeName(name)}`);
   const omitted = untried.length - listed.length;
   const where = file === undefined ? '' : ` in ${sanitizeName(relative('.', file))}`;
   const rest = omitted > 0 ? [`  and ${grouped(omitted)} more${where}`] : [];
-  const sites =
-    reached === 0 ? [] : [wrap(headline, width), ...[...listed, ...rest].map((line) => paint.dim(line))];
-  if (steps === undefined) return sites.join('\n');
-  const tried = `${sanitizeName(system)}: injected a fault at ${describeSteps(steps)}`;
-  return [wrap(tried, width), ...sites].join('\n');
+  return [
+    ...(steps === undefined ? [] : [`${sanitizeName(system)}: injected a fault at ${describeSteps(steps)}`]),
+    ...(reached === 0 ? [] : [headline, ...listed, ...rest]),
+  ];
+}
+
+export function formatSiteCoverage(system: string, coverage: SiteCoverage, { paint, width }: Style): string {
+  return siteLines(system, coverage)
+    .map((line) => (line.startsWith(' ') ? paint.dim(cut(line, width)) : wrap(line, width)))
+    .join('\n');
 }
 
 /** Such as `214 of 260 steps of 6 recoveries`. */

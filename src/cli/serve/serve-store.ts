@@ -4,9 +4,10 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Store } from '../../store/store.ts';
+import { servedLinks } from '../pages/links.ts';
+import { problemPage } from '../pages/problem.ts';
 import { isLocalRequest } from './local-request.ts';
-import { problemPage } from './pages/problem.ts';
-import { StorePages } from './store-pages.ts';
+import { NotFound, StorePages } from './store-pages.ts';
 
 /** The address that the server listens on, which no other machine can reach. */
 const LOOPBACK = '127.0.0.1';
@@ -95,15 +96,14 @@ async function handleRequest(
   const respond = (status: number, page: string) => {
     response.writeHead(status, HEADERS).end(method === 'HEAD' ? undefined : page);
   };
-  const root = `./${'../'.repeat(path.split('?')[0]!.split('/').length - 1)}`;
+  const site = { store, links: servedLinks(path.split('?')[0]!.split('/').length - 1) };
   const fail = (status: number, title: string, message: string) =>
-    respond(status, problemPage(store, root, title, message));
+    respond(status, problemPage(site, title, message));
   if (method !== 'GET' && method !== 'HEAD') return fail(405, 'This server is read-only', '');
   try {
-    const page = await pages.page(new URL(`http://${LOOPBACK}/${path}`));
-    if (page === undefined) fail(404, 'Not found', 'The store has no run or campaign with that name.');
-    else respond(200, page);
+    respond(200, await pages.page(new URL(`http://${LOOPBACK}/${path}`), site));
   } catch (error) {
-    fail(500, "Can't be read", (error as Error).message);
+    if (error instanceof NotFound) fail(404, 'Not found', error.message);
+    else fail(500, "Can't be read", (error as Error).message);
   }
 }

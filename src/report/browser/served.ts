@@ -20,26 +20,32 @@ const main = document.querySelector('main')!;
 const offlineNotice = document.querySelector<HTMLElement>('#gone')!;
 if ('live' in main.dataset) setInterval(refresh, REFRESH_INTERVAL);
 
-/** Fetches the page again and replaces the parts that changed, unless a part has the focus or a text selection. */
+/** Fetches the page again, and replaces only the nodes that have changed. */
 async function refresh(): Promise<void> {
   if (document.hidden) return;
   try {
     const response = await fetch(location.href);
     const page = new DOMParser().parseFromString(await response.text(), 'text/html');
-    const parts = [...page.querySelector('main')!.children];
-    const hasSameShape = parts.length === main.children.length;
-    if (!hasSameShape) main.replaceChildren(...parts);
-    else
-      for (const [i, current] of [...main.children].entries())
-        if (current.outerHTML !== parts[i]!.outerHTML && !isInUse(current)) current.replaceWith(parts[i]!);
+    const focused = document.activeElement?.getAttribute('href');
+    const isOpen = main.querySelector('details')?.open ?? false;
+    for (const details of page.querySelectorAll('details')) details.open = isOpen;
+    updateChildren(main, page.querySelector('main')!);
+    if (focused && document.activeElement === document.body)
+      main.querySelector<HTMLElement>(`a[href="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
+    document.title = page.title;
     offlineNotice.hidden = true;
   } catch {
     offlineNotice.hidden = false;
   }
 }
 
-function isInUse(part: Element): boolean {
-  const selection = getSelection();
-  const hasSelection = selection !== null && !selection.isCollapsed && part.contains(selection.anchorNode);
-  return hasSelection || part.contains(document.activeElement);
+function updateChildren(parent: Node, next: Node): void {
+  const [current, wanted] = [[...parent.childNodes], [...next.childNodes]];
+  for (const surplus of current.slice(wanted.length)) surplus.remove();
+  for (const [i, node] of wanted.entries()) {
+    const old = current[i];
+    if (old === undefined) parent.appendChild(node);
+    else if (old.cloneNode().isEqualNode(node.cloneNode())) updateChildren(old, node);
+    else old.replaceWith(node);
+  }
 }

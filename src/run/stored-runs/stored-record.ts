@@ -1,4 +1,5 @@
 import { countOperationsAndFaults } from '../../core/controller/activity.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { openRun } from '../../store/recorded-run.ts';
@@ -9,9 +10,14 @@ const INTERRUPTED_REASON = 'the run was cut short, so nothing was checked';
 /**
  * Builds a `RunRecord`, the summary that reports display, from the files of a stored test run. It does not load the
  * system under test. `idOrPath` identifies the run, and `momusCommand` is how the user invokes Momus, such as `npx
- * momus`. Throws a `UsageError` if the run does not exist or cannot be read.
+ * momus`. `select` may leave out anomalies. Throws a `UsageError` if the run does not exist or cannot be read.
  */
-export async function storedRecord(store: Store, idOrPath: string, momusCommand: string): Promise<RunRecord> {
+export async function storedRecord(
+  store: Store,
+  idOrPath: string,
+  momusCommand: string,
+  select = ({ verdicts }: Pick<Outcome, 'spec' | 'verdicts'>) => verdicts,
+): Promise<RunRecord> {
   const location = store.place(idOrPath);
   const storedRun = openRun(location.folder);
   // `beyond` lists the system's assumptions that faults were allowed to break. `endedBy` is the violation that ended
@@ -33,5 +39,8 @@ export async function storedRecord(store: Store, idOrPath: string, momusCommand:
     reason,
     why,
   };
-  return recordOf(fields, summarizeVerdicts(verdicts, history), { momus: momusCommand, ...location });
+  return recordOf(fields, summarizeVerdicts(select({ spec: fields.spec, verdicts }), history), {
+    momus: momusCommand,
+    ...location,
+  });
 }

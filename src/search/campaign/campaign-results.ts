@@ -7,7 +7,7 @@ import { supplySecrets } from '../../core/spec/secret-parameters.ts';
 import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import { startsSlowly } from '../../run/snapshots/boot.ts';
-import { CampaignFolder } from '../../store/campaign-folder.ts';
+import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
@@ -19,12 +19,21 @@ import { causesFromSummary } from '../findings/summary-causes.ts';
 import { serverVersionOf } from '../findings/upstream.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { buildIdWith } from './build.ts';
+import { labelOf, occurrenceOf } from './campaign-facts.ts';
+import {
+  type CampaignFacts,
+  type CampaignState,
+  type Ending,
+  factsIn,
+  type VerdictOptions,
+} from './campaign-state.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from './chunk.ts';
 import { planOf } from './general/gaps.ts';
 import { UPGRADES } from './general/scenarios.ts';
 import { withUpgradeAdvice } from './general/upgrade-advice.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
+import { StoppedRuns } from './stopped-runs.ts';
 import { readResults, readRun, storedResults, storedRun } from './stored-names.ts';
 import { Tally } from './tally.ts';
 
@@ -33,6 +42,11 @@ const RUNS_PER_BOOT = 8;
 
 /** A line of the campaign's index. `at` is when the run ended, in ms since the campaign began. */
 type IndexLine = RunSummary & { readonly at: number };
+
+export interface CampaignOptions extends VerdictOptions {
+  /** The path of the known-findings file, as the user gave it. */
+  readonly knownFile?: string | undefined;
+}
 
 /**
  * The results of a campaign so far, in memory and in the store. A run counts only once it is fully on disk, so however this process
@@ -50,16 +64,20 @@ export class CampaignResults {
   /** The entries of the known-findings file; undefined if there is none. */
   readonly known: readonly KnownFinding[] | undefined;
   readonly sites: SiteTables;
+  readonly stopped = new StoppedRuns();
+  readonly folder: CampaignFolder;
   /** The first error of the store, such as a full disk. Later results count only in memory, so a resumed campaign repeats them. */
   storeError: StoreError | undefined;
   /** The time limit in ms; infinite if there is none. */
   readonly limit: number;
   protected readonly scheduler: Scheduler;
   protected readonly reductions: ReductionQueue;
-  protected readonly folder: CampaignFolder;
   private readonly failedTrials: RunSummary[] = [];
   private readonly build: string;
-  private readonly knownFile: string | undefined;
+  private readonly options: CampaignOptions;
+  private startedAt = new Date().toISOString();
+  /** The state as of the campaign's end. */
+  private finalState: CampaignState | undefined;
   protected readonly store: Store;
   private readonly began = performance.now();
   /** The real time that earlier processes spent on the resumed runs, in ms. */
@@ -71,10 +89,10 @@ export class CampaignResults {
     store: Store,
     fresh: boolean,
     known?: readonly KnownFinding[],
-    knownFile?: string,
+    options: CampaignOptions = {},
   ) {
     this.known = known;
-    this.knownFile = knownFile;
+    this.options = options;
     this.campaign = campaign;
     this.store = store;
     this.tests = new Map(campaign.tests.map((test) => [testIdOf(test), test]));
@@ -84,9 +102,7 @@ export class CampaignResults {
       known,
       this.isGeneral ? planOf(campaign) : undefined,
     );
-    // Only the runs that begin in the previous release have this counter.
-    for (const { scenarios, resolved } of campaign.tests)
-      if (scenarios?.has(UPGRADES)) this.tally.coverage.add(resolved.spec, { struck: { versionChanges: 0 } });
+    if (this.hasUpgrades) this.tally.expectUpgrades();
     this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
     this.reductions = new ReductionQueue(this.tally.findings, {
       limit: this.limit,
@@ -102,7 +118,8 @@ export class CampaignResults {
     this.folder.open();
     try {
       this.otherBuild = this.resume(fresh);
-      this.writeRecord(false);
+      this.folder.removePages();
+      this.writeRecord();
     } catch (error) {
       this.folder.close();
       throw error;
@@ -115,6 +132,7 @@ export class CampaignResults {
     const last = this.folder.record();
     const interrupted = last !== undefined && !last.ended && !fresh;
     if (interrupted && last.build === this.build) {
+      this.startedAt = factsIn(last).startedAt ?? this.startedAt;
       const { reductions, failedTrials } = readResults(last);
       for (const [key, reduction] of reductions) {
         this.tally.findings.addReduction(key, reduction);
@@ -137,8 +155,17 @@ export class CampaignResults {
     return this.campaign.tests.some(({ draw }) => draw !== undefined);
   }
 
+  private get hasUpgrades(): boolean {
+    return this.campaign.tests.some(({ scenarios }) => scenarios?.has(UPGRADES));
+  }
+
+  /** The state that a reader of the store gets too. */
+  get state(): CampaignState {
+    return this.finalState ?? this.stateAt(undefined);
+  }
+
   /** The systems with their parameters, as findings name them. */
-  get subjects(): string[] {
+  private get subjects(): string[] {
     return [
       ...new Set(
         this.campaign.tests.flatMap(({ resolved }) => [subjectOf(resolved), systemOf(resolved.spec)]),
@@ -147,7 +174,7 @@ export class CampaignResults {
   }
 
   /** The servers that have findings, with their versions. */
-  get versions(): string[] {
+  private get versions(): string[] {
     const tests = this.tally.findings.all.map(({ fastest }) => this.tests.get(fastest.testId)!.resolved);
     const named = [...new Set(tests)].flatMap((test) => {
       const version = serverVersionOf(test);
@@ -162,11 +189,6 @@ export class CampaignResults {
 
   get isOpenEnded(): boolean {
     return this.isEndless || this.campaign.stop.time !== undefined;
-  }
-
-  /** An estimate of the runs that the survey still needs. */
-  get runsLeftInSurvey(): number {
-    return this.scheduler.runsLeftInSurvey(this.tally.draws.pendingIn(this.campaign.tests));
   }
 
   /** The coverage of sites, by system. */
@@ -233,7 +255,7 @@ export class CampaignResults {
         report.whole,
       );
     });
-    this.persist(() => this.writeRecord(false));
+    this.persist(() => this.writeRecord());
     return findings;
   }
 
@@ -250,14 +272,14 @@ export class CampaignResults {
     };
     findings.addReduction(key, cause === undefined ? { ...reduction, ...sums } : reduction);
     this.folder.ensureOwn();
-    if (earlier === undefined) this.persist(() => this.writeRecord(false));
+    if (earlier === undefined) this.persist(() => this.writeRecord());
   }
 
   /** Stores and counts a trial of a reduction that has shown another failure. Returns the new findings. */
   protected storeFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
     const findings = this.addFailedTrial(line, whole);
     this.folder.ensureOwn();
-    this.persist(() => this.writeRecord(false));
+    this.persist(() => this.writeRecord());
     return findings;
   }
 
@@ -366,31 +388,72 @@ export class CampaignResults {
     this.earlierElapsed = Math.max(this.earlierElapsed, line.at);
   }
 
-  protected writeRecord(ended: boolean): void {
+  /** Records why the campaign has ended. Returns `store` instead if its results could not be stored. */
+  protected end(ending: Ending): Ending {
+    const state = this.stateAt(ending);
+    this.persist(() => this.folder.write(state.record));
+    this.finalState = this.storeError === undefined ? state : { ...state, ending: 'store' };
+    return this.finalState.ending!;
+  }
+
+  private writeRecord(): void {
+    this.folder.write(this.stateAt(undefined).record);
+  }
+
+  private stateAt(ending: Ending | undefined): CampaignState {
+    const { campaign, tests, tally, limit } = this;
+    const elapsedMs = Math.round(this.elapsed);
+    const facts: CampaignFacts = {
+      startedAt: this.startedAt,
+      ending,
+      elapsedMs,
+      limitMs: Number.isFinite(limit) ? limit : undefined,
+      isOpenEnded: this.isOpenEnded,
+      updatesKnown: this.options.updatesKnown,
+      extension: this.options.extension,
+      hasUpgrades: this.hasUpgrades,
+      labels: Object.fromEntries([...tests].map(([id, test]) => [id, labelOf(test)])),
+      failover: Math.max(0, ...campaign.tests.map(({ failover }) => failover?.measured ?? 0)),
+      cpu: tally.cpu,
+      ...(ending && {
+        runsLeftInSurvey: this.isGeneral
+          ? this.scheduler.runsLeftInSurvey(tally.draws.pendingIn(campaign.tests))
+          : 0,
+        stopped: this.stopped.all,
+        findings: tally.findings.all.map((finding) =>
+          occurrenceOf(finding, tests.get(finding.fastest.testId)!),
+        ),
+      }),
+    };
+    return { record: this.recordWith(facts), facts, tally, elapsedMs, ending };
+  }
+
+  private recordWith(facts: CampaignFacts): CampaignRecord {
     const tests = [...this.tests].map(([id, test]) => [id, plainTest(test)] as const);
     const sites = this.siteCoverage;
-    const versions = ended ? this.versions : [];
-    this.folder.write({
+    const versions = facts.ending === undefined ? [] : this.versions;
+    return {
       name: this.campaign.name,
       build: this.build,
-      ended,
+      ended: facts.ending !== undefined && facts.ending !== 'interrupted',
       expect: this.campaign.expect,
       ...(this.isGeneral && { isGeneral: true }),
       ...(Object.keys(sites).length > 0 && { sites }),
       ...(Number.isFinite(this.total) ? { runs: this.total } : {}),
       ...(this.known !== undefined && {
         known: this.known,
-        knownFile: this.knownFile,
+        knownFile: this.options.knownFile,
         subjects: this.subjects,
       }),
       ...(versions.length > 0 && { versions }),
+      facts,
       ...storedResults({
         tests: Object.fromEntries(tests),
         plan: this.tally.plan,
         reductions: [...this.tally.findings.reductions],
         failedTrials: this.failedTrials,
       }),
-    });
+    };
   }
 }
 

@@ -10,9 +10,10 @@ import type { Finding } from '../findings/finding.ts';
 import { performReduction } from '../findings/perform-reduction.ts';
 import type { Waiting } from '../findings/reduction-queue.ts';
 import { CampaignResults } from './campaign-results.ts';
+import type { Ending } from './campaign-state.ts';
 import type { Chunk, Executor, RunSummary } from './chunk.ts';
 import { probeKey } from './general/probe-key.ts';
-import { FIRST_RUN_STALL, StoppedRuns } from './stopped-runs.ts';
+import { FIRST_RUN_STALL } from './stopped-runs.ts';
 
 /** How often the time limit is checked between run completions, in ms. */
 const TIME_CHECK_INTERVAL = 200;
@@ -38,10 +39,6 @@ const TRIALS_AT_ONCE = { threads: 8, most: 4 };
 /** A general campaign gives up if its servers have started in none of this many runs. */
 const MAX_FAILED_STARTS = 6;
 
-/** Reasons why a campaign is over. */
-export type Ending =
-  'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted' | 'store' | 'no start';
-
 /** The phases in which the time limit has passed say why the campaign continues. */
 export type Phase =
   'measuring' | 'survey' | 'searching' | 'reducing' | 'first run overdue' | 'reducing overdue' | 'finishing';
@@ -53,7 +50,6 @@ export interface CampaignListener {
 
 /** A running campaign. It dispatches runs and reductions to an executor until a stop rule ends it. */
 export class CampaignRun extends CampaignResults {
-  readonly stopped = new StoppedRuns();
   private readonly announcer = new Announcer(this.tally.findings.known);
   /** Each with its choices, once they are drawn. */
   private readonly activeChunks = new Map<Chunk, RunParts | undefined>();
@@ -112,8 +108,7 @@ export class CampaignRun extends CampaignResults {
       else if (this.failure !== undefined) throw this.failure.error;
       const ending = this.ending ?? 'seeds';
       this.persist(() => this.sites.save());
-      if (ending !== 'interrupted') this.persist(() => this.writeRecord(true));
-      return this.storeError === undefined ? ending : 'store';
+      return this.end(ending);
     } finally {
       clearInterval(timer);
       this.ending ??= 'interrupted';

@@ -53,7 +53,7 @@ export class Tally {
   readonly draws = new DrawTally();
   readonly novelty = new Novelty();
   readonly native = new NativeTally();
-  /** Where the runs of traced servers spent CPU time. It is not stored, so it omits the runs before a campaign was resumed. */
+  /** Where the runs of traced servers spent CPU time. It omits the runs before a campaign was resumed. */
   cpu: CpuProfile | undefined;
   /** Whether the servers have proved to start slowly. It stays set when snapshots have made their start cheap. */
   hasSlowStart = false;
@@ -84,6 +84,11 @@ export class Tally {
   /** Violations and crashes. */
   get failed(): number {
     return this.total.invalid + this.total.crashed;
+  }
+
+  /** Notes that some runs begin in the previous release. Only they have this counter, so a campaign without them would not miss it. */
+  expectUpgrades(): void {
+    for (const spec of this.specs.values()) this.coverage.add(spec, { struck: { versionChanges: 0 } });
   }
 
   addCpu(profile: CpuProfile | undefined): void {

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 
 /** A frame of JavaScript, Java or .NET: `at name (file:1:2)`, `at a.B.c(B.java:1)`. */
@@ -40,6 +40,8 @@ export function sourceReader(directory: string, files: readonly string[] = []): 
     if (name === undefined) return '';
     for (const file of [resolve(directory, name), ...files.filter((path) => path.endsWith(`/${name}`))]) {
       try {
+        // A stored run can name any path, such as a device.
+        if (!statSync(file).isFile()) continue;
         return (readFileSync(file, 'utf8').split('\n')[Number(line) - 1] ?? '').trim();
       } catch {
         // The next candidate may exist.

@@ -55,7 +55,7 @@ function copyOfRun(name: string): string {
 }
 
 test('a run has its proof, its report and the commands to go on with', async () => {
-  expect((await ask('/')).text).toContain(`<a href="runs/${ID}">${ID}</a>`);
+  expect((await ask('/')).text).toContain(`<a href="./runs/${ID}">${ID}</a>`);
   const { status, text } = await ask(`/runs/${ID}`);
   expect(status).toBe(200);
   expect(text).toContain('Stale read of x');

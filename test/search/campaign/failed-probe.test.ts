@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { failuresText } from '../../../src/cli/reports/campaign-progress.ts';
-import { WatchedCampaign } from '../../../src/cli/serve/watched-campaign.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
+import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
 import { momus } from '../../cli/momus.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { fakeExecutor } from './fake-executor.ts';

@@ -3,9 +3,9 @@ import { appendFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
-import { exitCodeOf } from '../../../src/cli/reports/campaign-outcome.ts';
 import { progressLine } from '../../../src/cli/reports/campaign-progress.ts';
 import { campaignReport } from '../../../src/cli/reports/campaign-report.ts';
+import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
 import { endless, seedCount, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { withStrictMode } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
@@ -13,6 +13,7 @@ import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import type { Chunk, RunSummary } from '../../../src/search/campaign/chunk.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
+import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
 import type { KnownFinding } from '../../../src/search/findings/known-findings.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -79,10 +80,11 @@ async function campaignOn(
     store,
     true,
     known,
+    { extension: 'add members' },
   );
   const phases: string[] = [];
   const specs: TestSpec[] = [];
-  const ending = await run.perform({
+  await run.perform({
     ...fakeExecutor(() => undefined),
     capacity: () => threads,
     async perform(chunk) {
@@ -98,19 +100,19 @@ async function campaignOn(
       ];
     },
   });
-  const exitCode = exitCodeOf(run, false);
-  const findings = {
-    findings: run.tally.findings.all,
-    unseen: [],
-    hasKnown: false,
-    runs,
-    pointersOf: () => [],
-  };
-  const style = { paint: new Chalk({ level: 0 }), width: 100, momus: 'momus' };
-  const summary = campaignReport(run, { ending, exitCode, findings, extension: 'add members' }, style);
+  const [own, stored] = [run.state, new WatchedCampaign(store.folder, campaign.name).poll()].map((state) => {
+    const result = resultOf(state, { store, momus: 'momus' });
+    return {
+      exitCode: result.exitCode,
+      summary: campaignReport(result, { paint: new Chalk({ level: 0 }), width: 100 }),
+    };
+  });
+  // The pages read the store.
+  expect(stored).toEqual(own);
+  const { exitCode, summary } = own!;
   return {
     exitCode,
-    findings: findings.findings,
+    findings: run.tally.findings.all,
     phases: [...new Set(phases)],
     summary,
     verdict: summary.slice(summary.search(/^[✓✗?] \w/m)).replaceAll('\n', ' '),
@@ -179,7 +181,9 @@ test('a campaign that ends during its survey says what it has left out', async (
   expect(summary).toMatch(
     /incomplete search: not tested: .*disk\serrors\son\s.*filer.*the\sworkload\sregister\s\[untested\]/s,
   );
-  expect(verdict).toMatch(/^✓ no finding, but too short: it did not test \w.* --budget \d+[mh]$/);
+  expect(verdict).toMatch(
+    /^✓ no finding\. The campaign was too short: it did not test \w.* --budget \d+[mh]$/,
+  );
   expect(exitCode).toBe(0);
 });
 
@@ -214,13 +218,13 @@ test('after the survey, the advice depends on whether the last runs have shown a
   const { system } = fileStore();
   const growing = await campaignOn(system, { runs: 30, behaviours: (n) => [0, n] });
   expect(growing.verdict).toBe(
-    '✓ no finding, but still reaching new behaviour: the last 10 runs added 10 of 31 kinds of log messages, errors and crash sites. Run longer: --budget 30m',
+    '✓ no finding. The campaign was still reaching new behaviour: the last 10 runs added 10 of 31 kinds of log messages, errors and crash sites. Run longer: --budget 30m',
   );
   expect(growing.summary.split('\n').length).toBeLessThanOrEqual(20);
   expect(growing.phases).toEqual(['measuring the failover time', 'trying each fault once', 'searching']);
   const shallow = await campaignOn(system, { runs: 30, behaviours: () => [1] });
   expect(shallow.verdict).toMatch(
-    /^✓ no finding, but too short for rare bugs: only \d runs? tested .* on \w+\. Run longer/,
+    /^✓ no finding\. The campaign was too short for rare bugs: only \d runs? tested .* on \w+\. Run longer/,
   );
   const everyFault = Object.assign({}, ...shallow.specs.map(hitsOf));
   const flat = await campaignOn(system, {
@@ -228,7 +232,7 @@ test('after the survey, the advice depends on whether the last runs have shown a
     result: () => ({ struck: everyFault }),
     behaviours: (n) => [Math.min(n, 15)],
   });
-  expect(flat.verdict).toMatch(/^✓ no finding, and nothing new in the last 10 runs\. .* add members\.$/);
+  expect(flat.verdict).toMatch(/^✓ no finding\. The last 10 runs showed nothing new\. .* add members\.$/);
 });
 
 test('a summary with a finding ends with that verdict, and still says that it was too short', async () => {

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { HistoryBuilder } from '../../../histories/builder.ts';
-import { campaignPage } from '../../../src/cli/serve/pages/campaign.ts';
-import type { CampaignState } from '../../../src/cli/serve/watched-campaign.ts';
+import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import {
   describeFaultCounts,
@@ -11,6 +10,7 @@ import {
 import { countHits } from '../../../src/run/perform/fault-hits.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { Tally } from '../../../src/search/campaign/tally.ts';
+import { Store } from '../../../src/store/store.ts';
 
 const { spec } = resolveSpec({ system: 'etcd', seed: 1 }, registry);
 const specs = new Map([['testId', spec]]);
@@ -97,10 +97,22 @@ test('a campaign that has only drawn mixed clusters has a blind spot', () => {
   expect(coverage.blindSpotsOf(spec)).toEqual([]);
 });
 
-test('the page shows the sums, unless an earlier release stored the runs', () => {
-  const record = { name: 'etcd', build: '', ended: true, expect: 'valid', cells: {} };
+test('a campaign of an earlier release without a plan shows the sums of its faults, if it has them', () => {
+  const record = {
+    name: 'etcd',
+    build: '',
+    ended: true,
+    expect: 'valid',
+    isGeneral: true,
+    cells: {},
+  } as const;
   const page = (tally: Tally) =>
-    campaignPage('.', { record, specs, tally, elapsedMs: 1 } as unknown as CampaignState);
+    JSON.stringify(
+      resultOf(
+        { record, facts: {}, tally, elapsedMs: 1, ending: 'seeds' },
+        { store: new Store('.'), momus: 'momus' },
+      ),
+    );
   expect(page(tallyOf(true, UNUSED, UNUSED))).toMatch(
     /0 leader changes, 4 kills.*no membership change completed/s,
   );

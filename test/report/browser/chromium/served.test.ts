@@ -4,6 +4,7 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { serveStore } from '../../../../src/cli/serve/serve-store.ts';
+import { CampaignFolder } from '../../../../src/store/campaign-folder.ts';
 import { Store } from '../../../../src/store/store.ts';
 import { momus } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
@@ -35,6 +36,9 @@ test('a campaign is followed while it goes on, and commands can be copied', {
       runs.map((run) => `${JSON.stringify({ ...RUN, ...run })}\n`).join(''),
     );
   add({ seed: 1, valid: true });
+  const folder = new CampaignFolder(store, 'nightly');
+  folder.open();
+  context.onTestFinished(() => folder.close());
   await momus('test', 'raft', '--time-limit', '1s', '--seed', '1', '--store', store);
 
   const served = await serveStore(new Store(store), 'momus');
@@ -42,11 +46,11 @@ test('a campaign is followed while it goes on, and commands can be copied', {
   const problems = problemsOf(page);
   await page.goto(served.url);
   await page.getByRole('link', { name: 'nightly' }).click();
-  await page.getByText('1 of 3 runs').waitFor();
+  await page.getByText('1 run: ✓ 1 valid').waitFor();
   add({ seed: 2, valid: false, kinds: ['stale-read'] });
   // Nobody reloads the page.
-  await page.getByText('2 of 3 runs').waitFor();
-  expect(await page.getByRole('table').first().textContent()).toContain('stale-read in raft');
+  await page.getByText('2 runs: ✗ 1 invalid, ✓ 1 valid').waitFor();
+  expect(await page.getByRole('article').textContent()).toContain('stale-read in raft');
 
   await page.getByRole('link', { name: 'Momus' }).click();
   await page.getByRole('link', { name: 'raft-1' }).click();

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { mkdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { WatchedCampaign } from '../../../src/cli/serve/watched-campaign.ts';
+import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
 import { CampaignFolder } from '../../../src/store/campaign-folder.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 

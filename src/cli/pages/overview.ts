@@ -1,11 +1,11 @@
-import type { Validity } from '../../../../checkers/checker.ts';
-import { counted } from '../../../core/text/counts.ts';
-import { headline } from '../../../report/browser/format/headline.ts';
-import { type Markup, markup } from '../../../report/html/markup.ts';
-import { cut } from '../../../report/layout.ts';
-import type { CampaignState } from '../watched-campaign.ts';
-import { campaignLine } from './campaign.ts';
-import { ago, frame, mark } from './frame.ts';
+import type { Validity } from '../../../checkers/checker.ts';
+import { counted } from '../../core/text/counts.ts';
+import { headline } from '../../report/browser/format/headline.ts';
+import { type Markup, markup } from '../../report/html/markup.ts';
+import { cut } from '../../report/layout.ts';
+import type { ShownCampaign } from './campaign.ts';
+import { ago, COLOURS, frame, link, mark, type Site } from './frame.ts';
+import type { Links } from './links.ts';
 
 /** The number of runs per page of the overview. */
 export const RUNS_ON_A_PAGE = 100;
@@ -42,43 +42,55 @@ export interface Listed {
 
 /** Renders the overview of the store: campaigns, then runs. */
 export function overviewPage(
-  store: string,
-  campaigns: readonly (CampaignState | UnreadableCampaign)[],
+  site: Site,
+  campaigns: readonly (ShownCampaign | UnreadableCampaign)[],
   listed: Listed,
 ): string {
   const { runs, total, page } = listed;
   const title = total === 0 ? 'No runs yet' : counted(total, 'run');
   return frame(
-    { title: store, store, root: './', live: true },
+    site,
+    { title: site.store, live: true },
     campaigns.length > 0 &&
       page === 1 &&
-      markup`<section><h2>Campaigns</h2><table><tbody>${campaigns.map((campaign) => ('problem' in campaign ? unreadLine(campaign) : campaignLine(campaign)))}</tbody></table></section>`,
+      markup`<section><h2>Campaigns</h2><table class="list"><tbody>${campaigns.map((campaign) => ('problem' in campaign ? unreadLine(campaign) : campaignLine(site.links, campaign)))}</tbody></table></section>`,
     markup`<section><h2>${title}</h2>
 ${total === 0 && markup`<p class="soft">momus test and momus campaign store them here.</p>`}
-<table><tbody>${runs.map(runLine)}</tbody></table></section>`,
+<table class="list"><tbody>${runs.map((run) => runLine(site.links, run))}</tbody></table></section>`,
     total > RUNS_ON_A_PAGE && pagination(page, Math.ceil(total / RUNS_ON_A_PAGE)),
   );
 }
 
 function unreadLine({ name, problem }: UnreadableCampaign): Markup {
-  return markup`<tr><td class="name">${name}</td><td class="soft" colspan="4">${problem}</td></tr>`;
+  return markup`<tr><td class="sign"></td><td class="name">${name}</td><td class="soft" colspan="3">${problem}</td></tr>`;
 }
 
-function runLine({ id, valid, anomalies, hasReport, stored, problem }: ListedRun): Markup {
+function campaignLine(links: Links, { state: { ending }, result, startedAt }: ShownCampaign): Markup {
+  const { name, verdict, counts } = result;
+  const status = ending === undefined ? ', running' : ending === 'interrupted' && ', interrupted';
+  return markup`<tr>
+<td class="sign">${mark(verdict.valid)}</td>
+<td class="name">${link(links.campaign(name), name)}</td>
+<td class="${COLOURS[`${verdict.valid}`]}">${verdict.text}</td>
+<td>${counted(counts.runs, 'run')}${status}</td>
+<td class="soft when">${ago(startedAt)}</td>
+</tr>`;
+}
+
+function runLine(links: Links, { id, valid, anomalies, hasReport, stored, problem }: ListedRun): Markup {
   const found =
     valid === true ? 'valid' : cut(anomalies.map(headline).join(', '), MAX_FINDINGS_LENGTH) || 'no verdict';
-  const href = `runs/${encodeURIComponent(id)}`;
   return markup`<tr>
 <td class="sign">${mark(valid ?? 'unknown')}</td>
-<td class="name"><a href="${href}">${id}</a></td>
+<td class="name">${link(links.run(id), id)}</td>
 <td class="${valid === false ? 'accent' : 'soft'}">${problem ?? found}</td>
-<td>${hasReport && markup`<a href="${href}/report">report</a>`}</td>
+<td>${hasReport && link(links.report(id), 'report')}</td>
 <td class="soft when">${ago(stored)}</td>
 </tr>`;
 }
 
 function pagination(page: number, last: number): Markup {
-  const link = (to: number, name: string) =>
+  const step = (to: number, name: string) =>
     to >= 1 && to <= last && markup`<a class="plain" href="?page=${to}">${name}</a>`;
-  return markup`<nav aria-label="Pages">${link(page - 1, 'newer')} <span class="soft">${page} of ${last}</span> ${link(page + 1, 'older')}</nav>`;
+  return markup`<nav aria-label="Pages">${step(page - 1, 'newer')} <span class="soft">${page} of ${last}</span> ${step(page + 1, 'older')}</nav>`;
 }
