@@ -69,7 +69,8 @@ function summary({ state, result, startedAt, progress }: ShownCampaign): Markup 
   const probes =
     counts.failedProbes > 0 &&
     markup`; ${mark(false)} ${counted(counts.failedProbes, 'failover probe')} failed`;
-  const status = ending === undefined ? 'running' : facts.ending && `exit code ${exitCode}`;
+  const outcome = verdict.valid === true ? 'passed' : `did not pass, exit code ${exitCode}`;
+  const status = ending === undefined ? 'running' : facts.ending && outcome;
   return markup`<section class="summary">
 <p class="kicker">${[`Campaign ${name}`, dateOf(startedAt), status].filter(Boolean).join(' · ')}</p>
 <h1 class="${COLOURS[`${verdict.valid}`]}">${MARKS[`${verdict.valid}`]} ${verdict.text}</h1>

@@ -57,8 +57,9 @@ function faults(finding: Finding): Part {
   return table('timeline', [title, 'fault', ''], rows);
 }
 
-/** Renders the last lines that each host printed. */
-export function lastOutput({ output }: RunRecord): Part {
+/** Renders the last lines that each host printed, unless a report has the whole logs. */
+export function lastOutput({ output, report }: RunRecord): Part {
+  if (report !== undefined) return undefined;
   return section(
     'Last output',
     Object.entries(output).map(
