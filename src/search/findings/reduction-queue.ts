@@ -9,7 +9,7 @@ import type { Findings } from './findings.ts';
 import { isSlow } from './script-trials.ts';
 import { broadKey, explainingKeys, LOSS } from './symptoms.ts';
 
-/** The shares of a campaign's time on its threads for all reductions, and for those that decide which findings there are. */
+/** The shares of a campaign's time on its threads for all reductions, and for those that decide which findings of wrong data there are. */
 const SHARE = { usual: 0.15, urgent: 0.35 };
 
 /** Even a short campaign may spend this long on reductions, in ms. */
@@ -101,18 +101,18 @@ export class ReductionQueue {
    * its time. After the last run, they get a number of trials, and after the time limit, only the urgent ones remain.
    */
   take(phase: 'between runs' | 'after the runs' | 'overdue', runs: number): Waiting | undefined {
-    const next = this.next();
+    const next = this.next(phase === 'between runs');
     if (next === undefined) return undefined;
     const { cause, whole, test } = next;
     const need = this.needOf(cause)!;
     const isTraced = whole === undefined ? test.spec.world === 'virtual' : isSlow(whole);
     const trials = [...this.findings.reductions.values()].reduce((sum, one) => sum + (one.trials ?? 0), 0);
-    const isDue = isUrgent(need)
-      ? phase !== 'between runs' || !this.isOutOfTime(cause)
-      : phase === 'between runs'
+    const isDue =
+      isUrgent(need) ||
+      (phase === 'between runs'
         ? this.spent <= SHARE.usual * (this.budget.runTime() + this.spent)
         : phase === 'after the runs' &&
-          trials <= runs * FINAL_TRIALS.perRun + FINAL_TRIALS[isTraced ? 'traced' : 'simulated'];
+          trials <= runs * FINAL_TRIALS.perRun + FINAL_TRIALS[isTraced ? 'traced' : 'simulated']);
     if (!isDue) return undefined;
     const key = this.findings.caseOf(cause);
     const others = this.waiting.get(key)!.filter((one) => one !== next);
@@ -130,7 +130,8 @@ export class ReductionQueue {
   isOutOfTime(cause: Cause): boolean {
     if (this.findings.known.accepted(cause).length > 0 || cause.documented) return false;
     const { limit, elapsed } = this.budget;
-    return this.exceeds(dependsOnFaults(cause) ? 'urgent' : 'usual', limit / elapsed());
+    // Each trial of an outage waits out the recovery bound, so a larger share would seldom finish its reduction either.
+    return this.exceeds(dependsOnFaults(cause) && isWrongData(cause) ? 'urgent' : 'usual', limit / elapsed());
   }
 
   /** Whether reductions have taken more than their share of this multiple of the time so far. */
@@ -164,9 +165,9 @@ export class ReductionQueue {
 
   /**
    * Losses come first, because they explain other symptoms, and then the runs with the mildest faults, whose classes are the easiest to
-   * find. While one failure gets its class, others that it may explain wait.
+   * find. While one failure gets its class, others that it may explain wait. With `keepsShares`, so do those whose share is used up.
    */
-  private next(): Waiting | undefined {
+  private next(keepsShares: boolean): Waiting | undefined {
     const isBlocked = ({ cause }: Waiting) =>
       [...this.active].some(
         ([{ cause: other }, need]) =>
@@ -179,7 +180,7 @@ export class ReductionQueue {
       const { cause, line } = waiting;
       const need = this.needOf(cause);
       if (need === undefined) this.waiting.delete(this.findings.caseOf(cause));
-      if (need === undefined || isBlocked(waiting)) return [];
+      if (need === undefined || isBlocked(waiting) || (keepsShares && this.isOutOfTime(cause))) return [];
       const faults = effectiveFaults(cause);
       const judged = this.findings.reductionsOf(cause).reduce((sum, { repeats = 1 }) => sum + repeats, 0);
       const danger = broadKey(cause.symptom) === LOSS ? 0 : isWrongData(cause) ? 1 : 2;

@@ -69,6 +69,16 @@ test('failures of different symptoms are judged at once: losses first, and among
   expect(takeAll(queue)).toEqual(['lost pause', 'never-recovered ', 'crashed ']);
 });
 
+test('an outage gets a smaller share than wrong data, and does not hold up a failure that may be known', () => {
+  const queue = queueOf(new Findings([{ id: classId('raft', 'lost data', 'delay'), needs: 'delay' }]));
+  queue.spent = 3 * MINUTE;
+  offer(queue, 'outage', 'never-recovered');
+  offer(queue, 'stale data', 'stale-read', ['kill']);
+  offer(queue, 'lost data', 'lost', ['pause', 'kill']);
+  expect(takeAll(queue).sort()).toEqual(['lost pause,kill', 'stale-read kill']);
+  expect(takeAll(queue, 'after the runs')).toEqual(['never-recovered ']);
+});
+
 test('a failure that may be known is judged although the share of reductions is used up, and after the time limit', () => {
   for (const phase of ['between runs', 'overdue'] as const) {
     const queue = queueOf(new Findings([{ id: classId('raft', 'lost data', 'delay'), needs: 'delay' }]));

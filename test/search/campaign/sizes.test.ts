@@ -1,16 +1,19 @@
 import { expect, test } from 'vitest';
 import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
+import type { Guidance } from '../../../src/core/spec/campaign/campaign.ts';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
 import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { describeGaps, planOf, sizeGaps } from '../../../src/search/campaign/general/gaps.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { SCENARIOS } from '../../../src/search/campaign/general/scenarios.ts';
 import { compatibleServer } from '../../../src/systems/servers/compatible/compatible-server.ts';
+import { UNGUIDED } from './fake-executor.ts';
 
 const SERVER = [{ name: 'server', command: ['true'] }] as const;
 
 /** The sizes of the first runs of replication scenarios. */
-function sizesOf(deployment: Partial<ProcessDeployment>, runs = 60): number[] {
+function sizesOf(deployment: Partial<ProcessDeployment>, runs = 60, guidance?: Guidance): number[] {
   const mine = compatibleServer({
     name: 'mine',
     protocol: 'redis',
@@ -22,7 +25,7 @@ function sizesOf(deployment: Partial<ProcessDeployment>, runs = 60): number[] {
   return Array.from({ length: 2 * runs }, (_, seed) => seed)
     .filter((seed) => scenarios!.get(scenarioOf!(seed))!.group === 'replication')
     .slice(0, runs)
-    .map((seed) => draw!(seed).spec.nodes);
+    .map((seed) => draw!(seed, guidance).spec.nodes);
 }
 
 test('half of the clusters are the smallest, a sixth have seven nodes, and some have an even size', () => {
@@ -32,6 +35,15 @@ test('half of the clusters are the smallest, a sixth have seven nodes, and some 
   expect(Math.abs(shareOf(3) - 1 / 2)).toBeLessThan(0.12);
   expect(Math.abs(shareOf(7) - 1 / 6)).toBeLessThan(0.09);
   expect(shareOf(4, 6)).toBeGreaterThan(0.03);
+});
+
+test('the first runs of a campaign with a budget have the smallest cluster, and later runs do not', () => {
+  const deployment = { nodes: { default: 3, min: 3, max: 7 } };
+  const shareOfLarge = (guidance: Guidance) =>
+    sizesOf(deployment, 60, guidance).filter((size) => size > 3).length / 60;
+  const scenarioRuns = new Map(SCENARIOS.map(({ name }) => [name, 4]));
+  expect(shareOfLarge(UNGUIDED)).toBeLessThan(0.05);
+  expect(shareOfLarge({ ...UNGUIDED, scenarioRuns })).toBeGreaterThan(0.3);
 });
 
 test('maxDrawn limits the sizes', () => {

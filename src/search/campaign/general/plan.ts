@@ -55,6 +55,9 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
   const isSwarm = scenario.name === SWARM;
   const isSurvey = isSwarm && (guidance?.pendingFaults.size ?? 0) > 0;
   const hasFaults = isSwarm || scenario.draw !== undefined;
+  // Successive runs of a scenario take its alternatives in turn.
+  const turn = guidance ? (guidance.scenarioRuns.get(scenario.name) ?? 0) : random.fork('turn').uint32();
+  const isFirstTry = guidance !== undefined && turn < (scenario.firstRuns ?? 0);
 
   // 2. The cluster size. Small clusters are cheapest, and a single node has no peers that hide a loss.
   const [tiny, clusters] = [sizes.filter((size) => !isCluster(size)), sizes.filter(isCluster)];
@@ -69,8 +72,8 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
   const boot = randomOf(bootSeed ?? bootSeedOf({ ...source.test, spec: { ...usual, seed } })).fork(bootName);
   const sizing = boot.fork('nodes');
   const [smallest, ...larger] = isTiny ? tiny : clusters;
-  const mayBeLarger =
-    larger.length > 0 && !scenario.idleSeconds && (isShared ? bootNumber !== 0 : !scenario.isLocal);
+  const staysSmall = isShared ? bootNumber === 0 : isFirstTry || scenario.isLocal;
+  const mayBeLarger = larger.length > 0 && !scenario.idleSeconds && !staysSmall;
   const isLarger = sizing.chance(isTiny ? 1 / 12 : isShared ? 1 / 4 : 1 / 2) && mayBeLarger;
   const odds: Record<number, number> = { 3: 8, 4: 3, 5: 8, 6: 1, 7: 6 };
   const weighted = larger.flatMap((size) =>
@@ -106,8 +109,7 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
     : { ...workload.shapes, ...(scenario.failovers && workload.sparseShapes) };
   const idle = scenario.idleSeconds ? logScale(random.fork('idle'), ...scenario.idleSeconds) * SECOND : 0;
 
-  // 5. The faults. Successive runs of a scenario take its alternatives in turn.
-  const turn = guidance ? (guidance.scenarioRuns.get(scenario.name) ?? 0) : random.fork('turn').uint32();
+  // 5. The faults.
   const setting = { ...run, timeLimit: load.timeLimit, model: usual.model, idle, turn, avoided };
   const faults = drawFaults(scenario, { ...setting, random: random.fork('faults') }, probe, guidance);
   const types = [...faults.keys()].map(({ type }) => type);
@@ -233,7 +235,7 @@ function drawFaults(scenario: Scenario, setting: FaultSetting, probe: FailoverPr
   const pending = isSwarm && guidance?.pendingFaults.size ? guidance.pendingFaults : undefined;
   const surveyed = pending ? onEachRole(FAULT_TYPES, setting).filter(({ name }) => pending.has(name)) : [];
   // An aimed nemesis also needs runs with only the types that it favours.
-  const isUndisturbed = (guidance && turn < (scenario.undisturbedRuns ?? 0)) || random.chance(2 / 5);
+  const isUndisturbed = (guidance && turn < (scenario.firstRuns ?? 0)) || random.chance(2 / 5);
   const intensity = isSwarm ? 1 : isUndisturbed ? 0 : 1 / 2;
   const swarm = random
     .shuffle(FAULT_TYPES)

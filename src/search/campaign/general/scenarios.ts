@@ -52,8 +52,8 @@ export interface Scenario extends Faults {
   readonly burstPeriod?: number;
   /** The probabilities of the fault types that it needs more often than usual. */
   readonly favours?: Readonly<Record<string, number>>;
-  /** How many of its first runs have no other fault types. Most protocol bugs show soonest under one aimed nemesis. */
-  readonly undisturbedRuns?: number;
+  /** How many of its first runs have the smallest cluster, and only its own faults. Most protocol bugs show soonest that way. */
+  readonly firstRuns?: number;
   readonly beyondModel?: true;
 }
 
@@ -73,7 +73,7 @@ export const UPGRADES = 'upgrades';
 export const NATIVE = 'native';
 
 /** Long runs share the cost of the boot and of the recovery check among many faults. */
-const REPLICATION = { group: 'replication', failovers: 20, undisturbedRuns: 1 } as const;
+const REPLICATION = { group: 'replication', failovers: 20, firstRuns: 1 } as const;
 
 const LOCAL = { group: 'other', singleNode: 2 / 3, isLocal: true } as const;
 
@@ -86,7 +86,7 @@ const QUIET = { ...LOCAL, seconds: 8, favours: { 'power losses': 1 / 2, maintena
 const removesNodes = (other: string): boolean => other === 'membership' || other === 'lost minority';
 
 export const SCENARIOS: readonly Scenario[] = [
-  { name: SWARM, ...REPLICATION, weight: 20 },
+  { name: SWARM, ...REPLICATION, weight: 20, firstRuns: 3 },
   {
     // Mature systems survive single faults. Other faults would change the steps, or cure the damage before it matters.
     name: RECOVERIES,
@@ -117,7 +117,7 @@ export const SCENARIOS: readonly Scenario[] = [
     weight: 56,
     load: 'requested',
     operations: 24,
-    undisturbedRuns: 4,
+    firstRuns: 4,
     needsCluster: true,
     applies: mayHaveLeader,
     // A restart rebuilds a node's state from its log, which hides an earlier divergence.
@@ -238,7 +238,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: UPGRADES,
     ...REPLICATION,
     weight: 56,
-    undisturbedRuns: 4,
+    firstRuns: 4,
     hits: ['upgrade'],
     applies: (subject) => subject.upgradeFrom !== undefined && !isCompare(subject),
     // A node that has left could not be upgraded.

@@ -84,9 +84,7 @@ test.for([
     const [, id] = /^ {2}(\w{8}) {2}/m.exec(lastNight.out)!;
     await page.locator('.finding', { hasText: id! }).getByRole('link').click();
     const finding = await page.locator('main').innerText();
-    expect(finding).toMatch(
-      new RegExp(`New finding ${id}[\\s\\S]*needs\\s+kill[\\s\\S]*process/kill`),
-    );
+    expect(finding).toMatch(new RegExp(`New finding ${id}[\\s\\S]*needs\\s+kill[\\s\\S]*process/kill`));
     expect(finding).toMatch(new RegExp(`momus replay [\\s\\S]*momus save [\\s\\S]*momus accept ${id}`));
     expect(finding).toMatch(/Campaigns with this finding[\s\S]*tuesday[\s\S]*monday/);
     expect(await scrollsSideways(page)).toBe(false);
