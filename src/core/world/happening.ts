@@ -69,6 +69,8 @@ export type Happening = { readonly time: Nanos } & (
       readonly node: NodeId | undefined;
       readonly level: ConsoleLevel;
       readonly text: string;
+      /** Set if the text is one write to a stream, which may end within a line. */
+      readonly isWrite?: true;
     }
   /** The fields of a node's state that changed since the last such event. Emitted only on request. */
   | {

@@ -15,6 +15,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import { secretParameters } from '../../core/spec/secret-parameters.ts';
 import { isSecret, NOT_STORED } from '../../core/spec/secrets.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
+import { joiningOutput } from '../../core/world/joined-output.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { modulesOf } from '../user-files/user-module.ts';
@@ -51,10 +52,13 @@ export async function performRedacted<
     live.add(secrets);
     trace?.add(secrets);
   };
+  // A line is redacted as a whole, since a program may print a secret in pieces.
+  const joined =
+    trace && joiningOutput((happening) => onHappening(isNeeded ? trace.redact(happening) : happening));
   const redacting: WorkerListeners = {
     onSecrets,
     onEvent: onEvent && ((event) => onEvent(isNeeded ? live.redact(event) : event)),
-    onHappening: trace && ((happening) => onHappening(isNeeded ? trace.redact(happening) : happening)),
+    onHappening: joined?.onHappening,
   };
   // Servers write their logs themselves. If Momus is killed before it has redacted them, they must not be in the store.
   const mayHaveSecrets = isNeeded || modulesOf(spec).length > 0;
@@ -71,6 +75,7 @@ export async function performRedacted<
   } catch (error) {
     throw isNeeded ? redactError(error, live) : error;
   } finally {
+    joined?.flush();
     if (isNeeded && unredacted) redactLogs(unredacted, live, withSecrets(known, Object.entries(reported)));
     if (folder && temporary) moveLogs(temporary, folder);
   }

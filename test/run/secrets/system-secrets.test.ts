@@ -4,8 +4,10 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { historyOf } from '../../../histories/builder.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { givenTexts, secretMarks, withoutSecrets } from '../../../src/core/spec/secret-parameters.ts';
+import type { Happening } from '../../../src/core/world/happening.ts';
 import { runsIn } from '../../../src/report/html/html.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { performRedacted } from '../../../src/run/secrets/redacted-run.ts';
@@ -96,6 +98,21 @@ test('a campaign reduces and reports a failure with the secret that it was given
   expect(text).toContain('password=<secret:MOMUS_SECRET_PASSWORD>');
   expect(text).not.toMatch(/CANARY|needs secrets/);
   expect(leaksIn(folder)).toEqual([file]);
+});
+
+test('a secret that a program prints in pieces is redacted in the trace', async () => {
+  const { spec } = resolveSpec({ system: 'raft', seed: 1 }, registry);
+  const trace: Happening[] = [];
+  await performRedacted(
+    { ...spec, variables: { API_TOKEN: 'CANARY-4' } },
+    { onHappening: (happening: Happening) => void trace.push(happening) },
+    async (_, { onHappening }) => {
+      for (const text of ['token CAN', 'ARY-4'])
+        onHappening({ time: 1, what: 'console', node: 'n1', level: 'log', text, isWrite: true });
+      return { history: historyOf([]) };
+    },
+  );
+  expect(trace).toMatchObject([{ text: 'token <secret:API_TOKEN>' }]);
 });
 
 test('the logs of servers enter the store only after they are redacted', async () => {

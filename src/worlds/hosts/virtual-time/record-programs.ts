@@ -39,7 +39,7 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
       outputs.add(name, text, sim.now, !states.isStartingServer(running));
       run.crashRun?.onAcknowledgement(name, 'some output');
       const level = stream === 'stderr' ? 'error' : 'log';
-      sim.tracer?.record({ what: 'console', node: name, level, text });
+      sim.tracer?.record({ what: 'console', node: name, level, text, isWrite: true });
     },
     onEnd: ({ name }, running, end, isAwaited) => {
       const { process, program } = running;

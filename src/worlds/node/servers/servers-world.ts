@@ -400,7 +400,7 @@ class ServersRun {
       onOutput: (node, stream, text, server, exact = text) => {
         if (server !== undefined) this.serverListener?.onOutput(node, `${server} ${stream}`, exact);
         sim.observer({ f: PROGRAM_OUTPUT, node, value: text });
-        sim.tracer?.record({ what: 'console', node, level: levelOf(stream, text), text });
+        sim.tracer?.record({ what: 'console', node, level: levelOf(stream, text), text, isWrite: true });
       },
       onExit: (node, ended) => {
         if (!ended.wasAsked) this.exits++;
@@ -449,6 +449,7 @@ class ServersRun {
           node: undefined,
           level: stream === 'stderr' ? 'error' : 'log',
           text,
+          isWrite: true,
         }),
       onEnd: (_, __, end) => control.onEnd(end),
       onKilled() {},
