@@ -40,7 +40,7 @@ function messageText({ time, from, to, arrives, content }: Extract<Happening, { 
 }
 
 function endpointName(endpoint: Endpoint): string {
-  return typeof endpoint === 'number' ? `client ${endpoint}` : endpoint;
+  return typeof endpoint === 'number' ? `process ${endpoint}` : endpoint;
 }
 
 function faultText(fault: Fault, nodeText: (node: NodeId) => string): string {

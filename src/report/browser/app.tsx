@@ -2,11 +2,13 @@ import { useEffect, useMemo } from 'preact/hooks';
 import { Controls } from './controls.tsx';
 import { Help } from './help.tsx';
 import { keyboard } from './keyboard.ts';
+import { LogPanel } from './log/log-panel.tsx';
 import { Lanes } from './picture/lanes.tsx';
 import { Overview } from './picture/overview.tsx';
 import { Shares } from './picture/shares.tsx';
 import { divergenceOf } from './run/divergence.ts';
 import { States } from './states.tsx';
+import { Stepper } from './stepper.tsx';
 import { useCopied } from './story/command.tsx';
 import { Details } from './story/details.tsx';
 import { Story } from './story/story.tsx';
@@ -14,7 +16,13 @@ import { toggleTheme } from './theme.ts';
 import { player } from './view/play.ts';
 import { type Store, useView } from './view/store.ts';
 
-export function App({ store }: { readonly store: Store }) {
+interface Props {
+  readonly store: Store;
+  /** The URL of the page that a served report links back to. */
+  readonly back: string | undefined;
+}
+
+export function App({ store, back }: Props) {
   const side = useView(store, (view) => view.side);
   const selected = useView(store, (view) => view.selected);
   const help = useView(store, (view) => view.help);
@@ -27,7 +35,7 @@ export function App({ store }: { readonly store: Store }) {
   useEffect(() => store.listenSettled(() => history.replaceState(null, '', store.link)), [store]);
   return (
     <>
-      <Header store={store} />
+      <Header store={store} back={back} />
       <aside key={`story ${side}`}>
         {selected === null ? (
           <Story store={store} />
@@ -41,7 +49,7 @@ export function App({ store }: { readonly store: Store }) {
         )}
       </aside>
       <main>
-        <div>
+        <div class="whole-run">
           {turn && <Shares store={store} turn={turn} />}
           <Overview store={store} run={store.runs[side]!} />
         </div>
@@ -51,7 +59,13 @@ export function App({ store }: { readonly store: Store }) {
             <Lanes key={i} store={store} side={i} diverged={diverged} />
           ))}
         </div>
-        <States key={`states ${side}`} store={store} />
+        <Stepper key={`stepper ${side}`} store={store} />
+        {store.run.step.time.length > 0 && (
+          <div key={`panels ${side}`} class="panels">
+            <LogPanel store={store} />
+            <States store={store} />
+          </div>
+        )}
       </main>
       {help && <Help store={store} />}
     </>
@@ -64,12 +78,23 @@ const VERDICTS: Readonly<Record<string, readonly [string, string]>> = {
   unknown: ['verdict', '? unknown'],
 };
 
-function Header({ store }: { readonly store: Store }) {
+function Header({ store, back }: Props) {
   const side = useView(store, (view) => view.side);
   const [copied, copy] = useCopied();
   return (
     <header>
-      <b class="brand">Momus</b>
+      {back === undefined ? (
+        <b class="brand">Momus</b>
+      ) : (
+        <>
+          <a class="brand" href={back}>
+            Momus
+          </a>
+          <a class="back-link" href={back}>
+            ‹ Back
+          </a>
+        </>
+      )}
       {store.runs.map(({ header }, i) => {
         const [className, verdict] = VERDICTS[String(header.valid)]!;
         const seed = header.facts.find(([name]) => name === 'seed')?.[1];

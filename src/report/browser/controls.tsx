@@ -1,3 +1,4 @@
+import { Choice, type Options } from './choice.tsx';
 import { OUTCOMES } from './format/tables.ts';
 import { type Filter, NO_FILTER } from './run/filter.ts';
 import { type Store, useView } from './view/store.ts';
@@ -8,14 +9,17 @@ const MAX_KEYS = 200;
 
 const OUTCOME_LABELS = { ok: 'ok', fail: 'failed', info: 'unknown' } as const;
 
-/** Controls for the lanes: which clients are shown, the filters, and the zoom. */
+/** Controls for the lanes: which processes are shown, the filters, and the zoom. */
 export function Controls({ store }: { readonly store: Store }) {
   const { run } = store;
-  const { nodes, keys } = run.header;
+  const { nodes, keys, processes } = run.header;
   const lanes = useView(store, (view) => view.lanes);
   const filter = useView(store, (view) => view.filter);
   const hasProof = (store.proof?.finding.ops.length ?? 0) > 0;
   const asOptions = (values: readonly string[]) => values.map((value) => [value, value] as const);
+  const processOptions = processes
+    .map(({ name, home }, i) => [String(i), home < 0 ? name : `${name} on ${nodes[home]}`] as const)
+    .sort(([, a], [, b]) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
   return (
     <div class="controls">
       {hasProof && (
@@ -29,21 +33,26 @@ export function Controls({ store }: { readonly store: Store }) {
             Counterexample
           </button>
           <button type="button" aria-pressed={lanes === 'all'} onClick={() => store.set({ lanes: 'all' })}>
-            All clients
+            All processes
           </button>
         </fieldset>
       )}
-      {keys.length > 1 && <Choice store={store} name="key" values={asOptions(keys.slice(0, MAX_KEYS))} />}
-      <Choice store={store} name="client" values={run.laneNames.map((name, lane) => [String(lane), name])} />
-      {nodes.length > 1 && <Choice store={store} name="node" values={asOptions(nodes)} />}
-      <Choice store={store} name="outcome" values={OUTCOMES.map((name) => [name, OUTCOME_LABELS[name]])} />
+      {keys.length > 1 && (
+        <FilterChoice store={store} name="key" values={asOptions(keys.slice(0, MAX_KEYS))} />
+      )}
+      <FilterChoice store={store} name="process" values={processOptions} />
+      {nodes.length > 1 && <FilterChoice store={store} name="node" values={asOptions(nodes)} />}
+      <FilterChoice
+        store={store}
+        name="outcome"
+        values={OUTCOMES.map((name) => [name, OUTCOME_LABELS[name]])}
+      />
       {Object.values(filter).some((value) => value !== '') && (
         <button type="button" class="quiet" onClick={() => store.set({ filter: NO_FILTER })}>
           clear
         </button>
       )}
-      <span class="stretch" />
-      <fieldset class="switch" aria-label="Zoom">
+      <fieldset class="switch zoom" aria-label="Zoom">
         <button type="button" title="Zoom out (−)" aria-label="Zoom out" onClick={() => store.zoom(2)}>
           −
         </button>
@@ -62,30 +71,20 @@ export function Controls({ store }: { readonly store: Store }) {
   );
 }
 
-interface ChoiceProps {
+interface FilterChoiceProps {
   readonly store: Store;
   readonly name: keyof Filter;
-  readonly values: readonly (readonly [value: string, shown: string])[];
+  readonly values: Options;
 }
 
-function Choice({ store, name, values }: ChoiceProps) {
+function FilterChoice({ store, name, values }: FilterChoiceProps) {
   const chosen = useView(store, (view) => view.filter[name]);
   return (
-    <label class={chosen === '' ? 'choice' : 'choice on'}>
-      <span>{name}</span>
-      <select
-        value={chosen}
-        onChange={(event) =>
-          store.set({ filter: { ...store.view.filter, [name]: event.currentTarget.value }, scroll: 0 })
-        }
-      >
-        <option value="">all</option>
-        {values.map(([value, shown]) => (
-          <option value={value} key={value}>
-            {shown}
-          </option>
-        ))}
-      </select>
-    </label>
+    <Choice
+      name={name}
+      values={values}
+      chosen={chosen}
+      onChoose={(value) => store.filter({ [name]: value })}
+    />
   );
 }

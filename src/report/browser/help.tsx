@@ -5,7 +5,7 @@ import type { Store } from './view/store.ts';
 const MOUSE: readonly (readonly [string, string])[] = [
   ['wheel', 'zoom; over the lane names: scroll'],
   ['drag, shift + wheel', 'pan'],
-  ['click', 'show details'],
+  ['click', "show details; on a node's name: its log"],
 ];
 
 /** The help dialog: keyboard shortcuts and mouse gestures. */

@@ -6,7 +6,8 @@ import { fullTimeRange } from './view/view.ts';
 export const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ['← →', 'previous or next event'],
   ['Space', 'play or pause'],
-  ['↑ ↓', 'previous or next operation of the counterexample'],
+  ['↑ ↓', 'previous or next operation of the counterexample; in the log, line'],
+  ['/', 'search the log; Enter goes to the next match'],
   ['A D', 'pan'],
   ['W S, + −', 'zoom'],
   ['P', 'the counterexample'],
@@ -20,19 +21,25 @@ export const KEYS: readonly (readonly [keys: string, does: string])[] = [
 /** Installs keyboard shortcuts for everything that the mouse can do. Returns a function that removes them. */
 export function keyboard(store: Store): () => void {
   const actions = actionsOn(store);
+  // Space operates a control only if Tab has focused it. After a click, it plays.
+  let isFocusedByTab = false;
   const onKeyDown = (event: KeyboardEvent) => {
     const { target, key } = event;
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    if (target instanceof HTMLSelectElement || target instanceof HTMLInputElement) return;
-    // Let the space bar press a focused button.
-    if (key === ' ' && target instanceof HTMLButtonElement) return;
+    isFocusedByTab ||= key === 'Tab';
+    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
+    const isField = target instanceof HTMLSelectElement || target instanceof HTMLInputElement;
+    const isTyping = target instanceof HTMLInputElement && target.type === 'search';
+    const isControl = isField || target instanceof HTMLButtonElement;
+    if (key === ' ' ? isTyping || (isControl && (isFocusedByTab || store.view.help)) : isField) return;
     const action = actions[key.length === 1 ? key.toLowerCase() : key];
     if (action === undefined) return;
     event.preventDefault();
     action();
   };
-  addEventListener('keydown', onKeyDown);
-  return () => removeEventListener('keydown', onKeyDown);
+  const listeners = new AbortController();
+  addEventListener('keydown', onKeyDown, listeners);
+  addEventListener('pointerdown', () => (isFocusedByTab = false), listeners);
+  return () => listeners.abort();
 }
 
 function actionsOn(store: Store): Readonly<Record<string, () => void>> {
@@ -56,6 +63,7 @@ function actionsOn(store: Store): Readonly<Record<string, () => void>> {
     n: () => store.open((store.view.finding + 1) % Math.max(1, store.run.header.findings.length)),
     Escape: () => store.set({ selected: null, help: false }),
     t: toggleTheme,
+    '/': () => document.querySelector<HTMLInputElement>('.logs input')?.focus(),
     '?': () => store.set({ help: !store.view.help }),
   };
 }

@@ -7,7 +7,7 @@ import { followSystemTheme } from './theme.ts';
 import { Store } from './view/store.ts';
 
 followSystemTheme();
-const root = document.querySelector('#page')!;
+const root = document.querySelector<HTMLElement>('#page')!;
 try {
   performance.mark('begun');
   const packed = [...document.querySelectorAll('script.packed')];
@@ -15,7 +15,7 @@ try {
   setUnit(runs[0]!.header);
   performance.mark('unpacked');
   root.textContent = '';
-  render(<App store={new Store(runs)} />, root);
+  render(<App store={new Store(runs)} back={root.dataset.back} />, root);
   requestAnimationFrame(() => requestAnimationFrame(() => performance.mark('shown')));
 } catch (error) {
   root.textContent =

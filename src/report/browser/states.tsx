@@ -1,59 +1,6 @@
-import { moment } from './run/clock.ts';
 import { eventAt, SOURCE, stepAt } from './run/cursor.ts';
 import type { Run } from './run/run.ts';
-import { togglePlay } from './view/play.ts';
 import { type Store, useView } from './view/store.ts';
-
-/** The panel for the time at the cursor: the event, buttons to step and play, and each node's state. */
-export function States({ store }: { readonly store: Store }) {
-  const { run } = store;
-  const cursor = useView(store, (view) => view.cursor);
-  const isPlaying = useView(store, (view) => view.playing);
-  const event = eventAt(run, cursor);
-  const { thing } = event ?? {};
-  return (
-    <section class="states" aria-label="States">
-      <div class="stepper">
-        <button
-          type="button"
-          title="Previous event (←)"
-          aria-label="Previous event"
-          onClick={() => store.step(-1)}
-        >
-          ‹
-        </button>
-        <button
-          type="button"
-          class="play"
-          title="Play or pause (space)"
-          aria-label={isPlaying ? 'Pause' : 'Play'}
-          onClick={() => togglePlay(store)}
-        >
-          {isPlaying ? '❚❚' : '►'}
-        </button>
-        <button type="button" title="Next event (→)" aria-label="Next event" onClick={() => store.step(1)}>
-          ›
-        </button>
-        <output aria-live={isPlaying ? 'off' : 'polite'}>
-          <b class="moment">{moment(cursor.time, 1e3)}</b>
-          {event === undefined ? (
-            <span class="event soft">← and → step through events; click the diagram to set the time</span>
-          ) : (
-            <span class="event">
-              <strong>{event.who}</strong> {event.what}
-            </span>
-          )}
-          {thing !== undefined && (
-            <button type="button" class="quiet" onClick={() => store.select(thing)}>
-              details
-            </button>
-          )}
-        </output>
-      </div>
-      <StateTable store={store} activeNode={event?.who} />
-    </section>
-  );
-}
 
 /** Common names of important state fields, in the order in which they are preferred. */
 const COMMON_FIELDS = [
@@ -103,28 +50,19 @@ function fieldsOf({ header, memory }: Run, violationKeys: readonly string[], ste
   ];
 }
 
-function StateTable({
-  store,
-  activeNode,
-}: {
-  readonly store: Store;
-  readonly activeNode: string | undefined;
-}) {
+/** A table of each node's state at the cursor. */
+export function States({ store }: { readonly store: Store }) {
   const { run } = store;
   const cursor = useView(store, (view) => view.cursor);
   const violationKeys = useView(store, () => store.proof?.finding.keys ?? []);
+  const activeNode = eventAt(run, cursor)?.who;
   const step = stepAt(run, cursor);
   const fields = fieldsOf(run, violationKeys, step);
-  if (fields.length === 0) return null;
+  const fieldCount = run.header.fields.filter((name) => name !== 'leads').length;
+  if (fieldCount === 0) return null;
   return (
-    <div class="held">
+    <div class={fieldCount > 3 ? 'held many' : 'held'}>
       <table>
-        <colgroup>
-          <col class="names" />
-          {fields.map(({ name }) => (
-            <col key={name} class={violationKeys.includes(name) ? 'wide' : ''} />
-          ))}
-        </colgroup>
         <thead>
           <tr>
             <td />

@@ -4,9 +4,10 @@ import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import { own } from '../../core/world/own.ts';
-import { type Edge, type Finding, MESSAGE } from '../browser/format/header.ts';
+import { type Edge, type Finding, type Loss, MESSAGE } from '../browser/format/header.ts';
 import { timelineOf } from '../cluster-timeline/timeline.ts';
 import { sanitizeName } from '../layout.ts';
+import { lostWriteOf } from '../lost-write.ts';
 import { relevantFaults } from '../relevant-faults.ts';
 import { crashesFirst, eventOf } from '../violation-time.ts';
 import { linkedMessage } from './linked-message.ts';
@@ -97,6 +98,7 @@ function findingOf(
     stack,
     ...(isInvariant && { since: lastHeldAt }),
     ...(values && { values }),
+    loss: lossOf(anomaly, history),
     ...(title !== undefined && {
       suspects: { title, faults: spans.map((span) => exactSpansOf(history).indexOf(span)) },
     }),
@@ -106,6 +108,13 @@ function findingOf(
         ? null
         : { node: node === undefined ? -1 : nodes.number(node), time: history.time[locatingEvent]! },
   };
+}
+
+function lossOf(anomaly: Anomaly, history: History): Loss | undefined {
+  const lost = lostWriteOf(anomaly, history);
+  if (!lost?.isCertain || lost.operation === undefined) return undefined;
+  const { value, operation, seen = 0, missed } = lost;
+  return { value, after: Math.min(Math.max(operation.end, seen), missed), before: missed };
 }
 
 /** An operation of a counterexample: its number in the page, one of its events, and its name (for a transaction). */

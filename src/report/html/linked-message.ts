@@ -22,7 +22,7 @@ export function linkedMessage(
   for (const part of parts) {
     const op = typeof part === 'string' ? undefined : opOf(part.event);
     if (typeof part === 'string' || op === undefined) {
-      const text = withClientWording(partText(part));
+      const text = cutMiddle(partText(part), MAX_PART_WIDTH);
       const last = linked.at(-1);
       // Punctuation after a name belongs to its link, so that it never begins the next line.
       const punctuation = followsName ? /^('s\b)?[.,:]?/.exec(text)![0] : '';
@@ -35,16 +35,9 @@ export function linkedMessage(
     followsName = by === undefined;
     const possessive = by === undefined || by.endsWith("'s") ? "'s" : '';
     const who = atHome && node !== undefined ? node + possessive : by;
-    if (who !== undefined) linked.push(withClientWording(`${who} `));
+    if (who !== undefined) linked.push(cutMiddle(`${who} `, MAX_PART_WIDTH));
     linked.push({ op, text: cutMiddle(text, MAX_PART_WIDTH) });
     if (node !== undefined && !atHome) linked.push(` at ${node}`);
   }
   return linked.filter((part) => part !== '');
-}
-
-/** Replaces the checkers' word "process" with the page's word "client". */
-function withClientWording(text: string): string {
-  return cutMiddle(text, MAX_PART_WIDTH)
-    .replace(/\bProcess (?=\d)/g, 'Client ')
-    .replace(/\bprocess (?=\d)/g, 'client ');
 }

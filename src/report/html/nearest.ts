@@ -1,61 +1,93 @@
+// Limits the size of a page by keeping the messages, steps and log lines that are nearest to a violation.
+
 import type { Finding } from '../browser/format/header.ts';
 import { STEP, type TableBuilder } from '../browser/format/tables.ts';
+import { countLines } from './log-text.ts';
 
-/** The tables of a run that may be too large for a page. */
+const MAX_MESSAGES = 40_000;
+/** The maximum number of steps, not counting log entries. */
+const MAX_STEPS = 120_000;
+const MAX_LOG_LINES = 200_000;
+const MAX_LOG_CHARACTERS = 50_000_000;
+
+/** The tables of a run that may be too large for a page. The `text` column of `logs` has indexes into `logTexts`. */
 export interface LargeTables {
   readonly messages: TableBuilder<'message'>;
   readonly steps: TableBuilder<'step'>;
   readonly changes: TableBuilder<'change'>;
+  readonly logs: TableBuilder<'log'>;
+  readonly logTexts: readonly string[];
 }
 
-/**
- * Limits the size of a page by keeping only the messages and steps nearest to a counterexample, or to the start of the
- * run if there is none. State changes and log lines are all kept. In the result, `near` is the distance from a
- * counterexample within which nothing was dropped, in ns, or null if nothing was dropped at all.
- */
+export interface NearestTables extends Omit<LargeTables, 'logTexts'> {
+  /** The distance from a violation within which no message or step was dropped, in ns. Null if none was dropped at all. */
+  readonly near: number | null;
+  readonly omittedLogLines: number;
+}
+
+/** The distance of a time from the nearest violation, in ns. */
+type Distance = (time: number) => number;
+
+/** Keeps the rows nearest to a violation, or to the start of the run if there is none. All state changes are kept. */
 export function keepNearest(
-  tables: LargeTables,
+  { messages, steps, changes, logs, logTexts }: LargeTables,
   findings: readonly Finding[],
   operations: TableBuilder<'op'>,
-  maxMessages: number,
-): LargeTables & { readonly near: number | null } {
-  const { messages, steps, changes } = tables;
-  if (messages.sent.length <= maxMessages && steps.time.length <= 3 * maxMessages)
-    return { ...tables, near: null };
-  const windows = findings.map((finding) => windowOf(finding, operations));
-  const distance = (time: number) =>
-    windows.length === 0
-      ? time
-      : Math.min(...windows.map(([begin, end]) => Math.max(0, begin - time, time - end)));
+): NearestTables {
+  const distance = distanceFrom(findings.map((finding) => windowOf(finding, operations)));
   const near = Math.min(
-    nthSmallest(messages.sent.map(distance), maxMessages),
-    nthSmallest(steps.time.map(distance), 3 * maxMessages),
+    nthSmallest(messages.sent, distance, MAX_MESSAGES),
+    nthSmallest(
+      steps.time.filter((_, i) => steps.kind[i] !== STEP.log),
+      distance,
+      MAX_STEPS,
+    ),
   );
-  const messageIndexes = new Map<number, number>();
-  const keptMessages = filterRows(messages, (i) => distance(messages.sent[i]!) <= near, messageIndexes);
+  const dropped = droppedLogEntries(
+    logs.time,
+    logTexts,
+    distanceFrom(findings.flatMap((finding) => momentsOf(finding, operations))),
+  );
+  if (near === Number.POSITIVE_INFINITY && dropped.size === 0)
+    return { messages, steps, changes, logs, near: null, omittedLogLines: 0 };
+  const keptMessages = filterRows(messages, (i) => distance(messages.sent[i]!) <= near);
+  const keptLogs = filterRows(logs, (i) => !dropped.has(i));
   const changed = new Set(changes.step);
-  const stepIndexes = new Map<number, number>();
-  const keptSteps = filterRows(
-    steps,
-    (i) => steps.kind[i] === STEP.log || changed.has(i) || distance(steps.time[i]!) <= near,
-    stepIndexes,
-  );
-  keptSteps.ref.forEach((ref, i) => {
-    if (keptSteps.kind[i] === STEP.message) keptSteps.ref[i] = (messageIndexes.get(ref - 1) ?? -1) + 1;
+  const keptSteps = filterRows(steps, (i) => {
+    if (changed.has(i)) return true;
+    return steps.kind[i] === STEP.log ? !dropped.has(steps.ref[i]! - 1) : distance(steps.time[i]!) <= near;
+  });
+  const { kind, ref } = keptSteps.table;
+  ref.forEach((reference, i) => {
+    const target = kind[i] === STEP.message ? keptMessages : kind[i] === STEP.log ? keptLogs : undefined;
+    if (target === undefined) return;
+    ref[i] = (target.indexes.get(reference - 1) ?? -1) + 1;
+    // A step that changed the state outlives its log entry.
+    if (kind[i] === STEP.log && ref[i] === 0) kind[i] = STEP.resumed;
   });
   return {
-    messages: keptMessages,
-    steps: keptSteps,
-    changes: { ...changes, step: changes.step.map((step) => stepIndexes.get(step)!) },
-    near,
+    messages: keptMessages.table,
+    steps: keptSteps.table,
+    changes: { ...changes, step: changes.step.map((step) => keptSteps.indexes.get(step)!) },
+    logs: keptLogs.table,
+    near: near === Number.POSITIVE_INFINITY ? null : near,
+    omittedLogLines: [...dropped].reduce((sum, i) => sum + countLines(logTexts[i]!), 0),
   };
 }
 
+type Window = readonly [begin: number, end: number];
+
+function distanceFrom(windows: readonly Window[]): Distance {
+  if (windows.length === 0) return (time) => time;
+  return (time) =>
+    windows.reduce(
+      (least, [begin, end]) => Math.min(least, Math.max(0, begin - time, time - end)),
+      Number.POSITIVE_INFINITY,
+    );
+}
+
 /** The time span of an anomaly, excluding operations that are mere witnesses. */
-function windowOf(
-  { ops, witnesses, event, logged }: Finding,
-  { start, took }: TableBuilder<'op'>,
-): readonly [number, number] {
+function windowOf({ ops, witnesses, event, logged }: Finding, { start, took }: TableBuilder<'op'>): Window {
   if (event !== null) return [event.time, event.time];
   const logTimes = logged.flatMap(({ time }) => time ?? []);
   const core = ops.filter((op) => !witnesses.includes(op));
@@ -65,26 +97,52 @@ function windowOf(
   ];
 }
 
-function nthSmallest(distances: readonly number[], count: number): number {
-  return distances.length <= count
-    ? Number.POSITIVE_INFINITY
-    : Float64Array.from(distances).sort()[count - 1]!;
+/** The moments at which the log matters most. The whole span of a lost write may hold more lines than a page. */
+function momentsOf(finding: Finding, operations: TableBuilder<'op'>): Window[] {
+  const { loss } = finding;
+  return [...windowOf(finding, operations), ...(loss ? [loss.after, loss.before] : [])]
+    .filter(Number.isFinite)
+    .map((time) => [time, time]);
 }
 
-/** Returns the rows of a table for which `keep` is true. Fills `newIndexes` with the new index of each kept row. */
+/** The indexes of the log entries that exceed the limits, which are the most distant entries. */
+function droppedLogEntries(
+  times: readonly number[],
+  texts: readonly string[],
+  distance: Distance,
+): Set<number> {
+  const sizes = texts.map(countLines);
+  let lines = sizes.reduce((sum, size) => sum + size, 0);
+  let characters = texts.reduce((sum, { length }) => sum + length, 0);
+  const fits = () => lines <= MAX_LOG_LINES && characters <= MAX_LOG_CHARACTERS;
+  const dropped = new Set<number>();
+  if (fits()) return dropped;
+  const distances = times.map(distance);
+  for (const i of [...times.keys()].sort((a, b) => distances[b]! - distances[a]! || a - b)) {
+    if (fits()) break;
+    dropped.add(i);
+    lines -= sizes[i]!;
+    characters -= texts[i]!.length;
+  }
+  return dropped;
+}
+
+function nthSmallest(times: readonly number[], distance: Distance, count: number): number {
+  return times.length <= count
+    ? Number.POSITIVE_INFINITY
+    : Float64Array.from(times, distance).sort()[count - 1]!;
+}
+
+/** Returns the rows of a table for which `keep` is true, and the new index of each kept row. */
 function filterRows<T extends Readonly<Record<string, number[]>>>(
   table: T,
   keep: (row: number) => boolean,
-  newIndexes: Map<number, number>,
-): T {
-  const [firstColumn] = Object.values(table);
-  const rows: number[] = [];
-  for (let i = 0; i < firstColumn!.length; i++) {
-    if (!keep(i)) continue;
-    newIndexes.set(i, rows.length);
-    rows.push(i);
-  }
-  return Object.fromEntries(
-    Object.entries(table).map(([name, column]) => [name, rows.map((row) => column[row]!)]),
-  ) as unknown as T;
+): { readonly table: T; readonly indexes: ReadonlyMap<number, number> } {
+  const rows = [...Object.values(table)[0]!.keys()].filter(keep);
+  return {
+    table: Object.fromEntries(
+      Object.entries(table).map(([name, column]) => [name, rows.map((row) => column[row]!)]),
+    ) as unknown as T,
+    indexes: new Map(rows.map((row, i) => [row, i])),
+  };
 }

@@ -23,9 +23,6 @@ import { pack } from './pack.ts';
 import { Texts } from './texts.ts';
 import { TraceTables } from './trace-tables.ts';
 
-/** The maximum number of messages in a page. If a run has more, the messages nearest to a counterexample are kept. */
-const MAX_MESSAGES = 40_000;
-
 /** The data about a run that a page shows. */
 export interface PageData {
   readonly title: string;
@@ -34,6 +31,8 @@ export interface PageData {
   readonly valid: Validity;
   readonly verdicts: readonly Verdict[];
   readonly history: History;
+  /** The statistics in the run's record. A history file has none. */
+  readonly counts?: Readonly<Record<string, number>> | undefined;
   /** Whether clients are programs on their own machines, as in function tests. */
   readonly atHome: boolean;
   /** When its failure became inevitable, if known. */
@@ -47,6 +46,7 @@ export class PageMaker {
   private readonly texts = new Texts();
   private readonly nodes: Names;
   readonly trace: TraceTables;
+  private hasStoredLogs = false;
 
   /** `nodes` are the nodes that are known in advance. Further nodes are added when the trace first names them. */
   constructor(nodes: readonly string[]) {
@@ -56,23 +56,20 @@ export class PageMaker {
 
   /** Adds the recorded trace of a run that can't be replayed. */
   addAll(happenings: readonly Happening[]): void {
+    this.hasStoredLogs ||= happenings.some(({ what }) => what === 'console');
     for (const happening of happenings.toSorted((a, b) => a.time - b.time)) this.trace.onHappening(happening);
   }
 
   /** Packs the run into one compressed buffer, which `html` embeds in a page. */
   pack(shown: PageData): Buffer {
     const { trace, nodes, texts } = this;
-    const { history, verdicts, atHome, title, facts, commands, valid, why, trail } = shown;
+    const { history, verdicts, atHome, title, facts, commands, valid, counts, why, trail } = shown;
     const end = history.length === 0 ? 1 : Math.max(1, history.time[history.length - 1]!);
     const operations = operationsOf(history, nodes, texts, atHome);
     const findings = findingsOf(verdicts, history, operations, nodes, atHome, new LogGrowth(trace));
     const faults = pageFaults(history, nodes, end);
-    const near = keepNearest(
-      { messages: trace.messages, steps: trace.steps, changes: trace.changes },
-      findings,
-      operations.table,
-      MAX_MESSAGES,
-    );
+    const near = keepNearest(trace, findings, operations.table);
+    const log = { ...near.logs, text: near.logs.text.map((i) => texts.number(trace.logTexts[i]!)) };
     const groups = groupsOf(history).map((group) => group.nodes.map((node) => nodes.number(node)));
     const names = nodes.all;
     const hints = verdicts.flatMap(({ notes = [] }) => notes.filter(isCauseHint));
@@ -102,7 +99,10 @@ export class PageMaker {
         remarks: [...guaranteeLines(evidenceOf(verdicts).guarantees), ...remarkLines(evidenceOf(verdicts))],
         end,
         timed: !isUntimed(history),
+        counts: { operations: counts?.operations, faults: counts?.faults, messages: counts?.messages },
         near: near.near,
+        omittedLogLines: near.omittedLogLines || undefined,
+        hasStoredLogs: this.hasStoredLogs || undefined,
         nodes: names,
         ...(groups.length > 0 && { groups }),
         processes: operations.processes,
@@ -114,7 +114,7 @@ export class PageMaker {
         downs: [...trace.downsUntil(end), ...downtimeFromFaults(faults, trace.knowsStarts)],
         hasTracedDisks: trace.hasTracedDisks || undefined,
       },
-      { op: operations.table, message: messages, step: near.steps, change: near.changes, log: trace.logs },
+      { op: operations.table, message: messages, step: near.steps, change: near.changes, log },
       texts.all,
     );
   }

@@ -44,6 +44,7 @@ export function shownRun(
     valid: outcome.valid,
     verdicts: outcome.verdicts,
     history,
+    counts: outcome.counts,
     atHome: resolved.kind === 'function',
   };
 }

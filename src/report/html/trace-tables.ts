@@ -7,6 +7,7 @@ import { emptyTable, FATE, LEVEL, STEP } from '../browser/format/tables.ts';
 import { happeningText } from '../happening-line.ts';
 import { cut } from '../layout.ts';
 import { messageName, withStatement } from '../message-name.ts';
+import { plainLogText } from './log-text.ts';
 import { Names } from './names.ts';
 import type { Texts } from './texts.ts';
 import { traceEventText, valueText } from './wording.ts';
@@ -28,7 +29,9 @@ export class TraceTables {
   readonly messages = emptyTable('message');
   readonly steps = emptyTable('step');
   readonly changes = emptyTable('change');
+  /** The `text` column has indexes into `logTexts`, because only the entries that a page keeps are interned. */
   readonly logs = emptyTable('log');
+  readonly logTexts: string[] = [];
   readonly messageKinds = new Names();
   readonly fields = new Names();
   readonly downs: Down[] = [];
@@ -164,12 +167,14 @@ export class TraceTables {
     });
   }
 
-  private log(time: Nanos, level: number, node: string | undefined, text: string): void {
+  private log(time: Nanos, level: number, node: string | undefined, output: string): void {
     const { logs } = this;
+    const text = plainLogText(output);
+    if (text === '') return;
     logs.time.push(time);
     logs.level.push(level);
     logs.node.push(this.referenceTo(node));
-    logs.text.push(this.texts.number(text));
+    logs.text.push(this.logTexts.push(text) - 1);
     this.step(time, STEP.log, node, logs.time.length);
   }
 

@@ -4,6 +4,9 @@ import { linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import { HistoryBuilder } from '../../../histories/builder.ts';
 import type { OpEvent } from '../../../histories/op.ts';
 import { KINDS } from '../../../src/core/faults/kinds.ts';
+import { joiningOutput } from '../../../src/core/world/joined-output.ts';
+import { readableLine } from '../../../src/report/browser/run/log-label.ts';
+import { filterRows, mergeRows, nodeRows, violationRows } from '../../../src/report/browser/run/log-rows.ts';
 import { completionLabel, invocationLabel } from '../../../src/report/browser/run/operation-labels.ts';
 import { Run, spanOf } from '../../../src/report/browser/run/run.ts';
 import { shortNames } from '../../../src/report/browser/run/short-names.ts';
@@ -44,10 +47,10 @@ test('a violation comes to the page with its operations marked in the words', ()
   expect(finding).toMatchObject({ kind: 'stale-read', keys: ['x'], ops: [0, 1, 2] });
   const mentions = finding!.told.filter((part) => typeof part !== 'string');
   expect(new Set(mentions.map(({ op }) => op))).toEqual(new Set([0, 1, 2]));
-  expect(finding!.told.join('')).not.toMatch(/process|\d+ ms/);
+  expect(finding!.told.join('')).not.toMatch(/client \d|\d+ ms/);
   expect([invocationLabel(run, 1), completionLabel(run, 1)]).toEqual(['write x 2', 'ok']);
   expect([invocationLabel(run, 2), completionLabel(run, 2)]).toEqual(['read x', '1']);
-  expect([run.clientOf(2), run.nodeOf(2), run.end(2) - run.op.start[2]!]).toEqual(['client 1', 'n2', 15e6]);
+  expect([run.clientOf(2), run.nodeOf(2), run.end(2) - run.op.start[2]!]).toEqual(['process 1', 'n2', 15e6]);
 });
 
 test('the page has the timeline of a cluster, and the checked guarantees', () => {
@@ -91,7 +94,7 @@ test('the trace of a simulation comes to the page: messages, memory, words, cras
   trace({ time: 14e6, what: 'console', node: 'n1', level: 'log', text: 'served 1' });
   trace({ time: 45e6, what: 'crashed', node: 'n1', error: 'Error: no', at: 'a.ts:3', stack: ['f (a.ts:3)'] });
   const run = runOf(maker.pack(shown(STALE)));
-  expect([...run.message.from].map((end) => run.endpoint(end))).toEqual(['client 0', 'n1']);
+  expect([...run.message.from].map((end) => run.endpoint(end))).toEqual(['process 0', 'n1']);
   expect([...run.message.took]).toEqual([1e6 + 1, 0]);
   expect(run.header.messageKinds).toEqual(['write', 'append']);
   expect(run.memory.at(0, run.header.fields.indexOf('term'), 99)).toMatchObject({ text: '3', time: 12e6 });
@@ -167,6 +170,68 @@ test('of a run with more messages than a page bears those nearest to the violati
   const { sent } = run.message;
   expect(sent.length).toBe(40_000);
   expect([sent[0], run.header.near]).toEqual([0, sent.at(-1)! - run.end(2) - 1]);
+});
+
+test('a page has the counts of the terminal, and a served page links back', () => {
+  const packed = new PageMaker(['n1', 'n2']).pack(
+    shown(STALE, { counts: { operations: 3, faults: 7, ok: 3 } }),
+  );
+  expect(runOf(packed).header.counts).toEqual({ operations: 3, faults: 7 });
+  expect(html('', [packed], '../a"b')).toContain('<div id="page" data-back="../a&quot;b">');
+  expect(html('', [packed])).toContain('<div id="page">');
+});
+
+test('a log has plain lines, merged by time with the counterexample, and can be filtered', () => {
+  const maker = new PageMaker(['n1', 'n2']);
+  const { onHappening, flush } = joiningOutput(maker.trace.onHappening);
+  const write = (time: number, node: string, text: string) =>
+    onHappening({ time, what: 'console', node, level: 'log', text, isWrite: true });
+  write(15e6, 'n1', '\u001b[31mSaved\u001b[0m\t(1)\r\n\n<b>synced</b>\n');
+  for (const piece of ['saved ', '(2)', '\n', 'unfinished']) write(35e6, 'n2', piece);
+  write(60e6, 'n1', 'x'.repeat(10_500));
+  flush();
+  const run = runOf(maker.pack(shown(STALE)));
+  const rows = nodeRows(run, false);
+  expect(mergeRows(rows, violationRows(run, run.header.findings[0]!)).map(({ text }) => text)).toEqual([
+    'Saved  (1)',
+    '<b>synced</b>',
+    'process 0: write x 1: ok',
+    'saved (2)',
+    'unfinished',
+    'process 0: write x 2: ok',
+    `${'x'.repeat(10_000)}… (500 more characters)`,
+    'process 1: read x: 1',
+  ]);
+  const found = (node: string, search: string) =>
+    filterRows(run, rows, { node, search, events: false }).map(({ text }) => text);
+  expect([found('', 'SAVED'), found('n2', 'd (')]).toEqual([['Saved  (1)', 'saved (2)'], ['saved (2)']]);
+});
+
+test('a log row begins with the message, and keeps levels and large IDs', () => {
+  expect(readableLine('raft2026/01/05 09:00:01 INFO: elected').message).toBe('raft INFO: elected');
+  expect(readableLine('ERROR [2026-01-05T09:00:01.5Z] no quorum').message).toBe('ERROR no quorum');
+  expect(readableLine('{"ts":1,"msg":"lost\\nleader","id":12345678901234567891}')).toEqual({
+    message: 'lost\\nleader',
+    fields: 'id=12345678901234567891',
+  });
+  expect(readableLine('{"msg":"cut off"').message).toBe('{"msg":"cut off"');
+});
+
+test('a log that exceeds the limit keeps the lines near the violation, and counts the others', () => {
+  const maker = new PageMaker(['n1', 'n2']);
+  for (let i = 0; i < 2_500; i++)
+    maker.trace.onHappening({
+      time: i * 2e4,
+      what: 'console',
+      node: 'n1',
+      level: 'log',
+      text: `${i}\n`.repeat(100),
+    });
+  const run = runOf(maker.pack(shown(STALE)));
+  const texts = nodeRows(run, false).map(({ text }) => text);
+  expect([texts.length, run.header.omittedLogLines, run.header.near]).toEqual([200_000, 50_000, null]);
+  // The counterexample begins at entry 500, and ends after the last entry.
+  expect(['500', '1800', '2499'].map((text) => texts.includes(text))).toEqual([true, false, true]);
 });
 
 test('a run that proves little says so', () => {

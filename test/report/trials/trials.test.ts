@@ -8,7 +8,7 @@ import { mainLineOf } from '../../../checkers/serial/report/trial-report.ts';
 import { serialVerdict } from '../../../checkers/serial/serial.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
-import { findingsContent } from '../../../src/report/html/trial/trial-page.ts';
+import { findingsContent, trialPage } from '../../../src/report/html/trial/trial-page.ts';
 import { formatJudgement } from '../../../src/report/judgement.ts';
 import { summarizeVerdicts } from '../../../src/report/record/judged.ts';
 import { shownTrial } from '../../../src/run/page/shown-trial.ts';
@@ -61,6 +61,12 @@ test('the page of all findings', async () => {
   await expect(findingsContent(trials, ['completed the plan']).text).toMatchFileSnapshot(
     'expected/findings.html.txt',
   );
+});
+
+test('the page of a finding links back only if it is served', () => {
+  const { shown } = judged('deadlock');
+  expect(trialPage(shown, '../x').match(/<a class="[\w-]+" href="\.\.\/x">/g)).toHaveLength(2);
+  expect(trialPage(shown).includes('<b class="brand">')).toBe(true);
 });
 
 test("the system's text stays text in a page and in the terminal", () => {

@@ -25,7 +25,8 @@ describe.skipIf(unsupported !== undefined)(`a report of real processes (${unsupp
     try {
       await useReport(browser, file);
       const { page } = await open(browser, file);
-      expect(await page.locator('aside').textContent()).toMatch(/[\d,]{3,} messages, \d+ faults?/);
+      expect(await page.locator('aside').textContent()).toMatch(/\d operations, \d+ faults?/);
+      expect(await page.locator('.legend').textContent()).toContain('message');
       expect(await page.locator('.held th[scope=col]').allTextContents()).toEqual(
         expect.arrayContaining(['CPU used', 'memory']),
       );

@@ -27,8 +27,14 @@ export interface Header {
   readonly end: number;
   /** Whether times are real timestamps, as opposed to event numbers. */
   readonly timed: boolean;
+  /** The statistics that the terminal prints. Absent in pages of releases up to 0.9. */
+  readonly counts?: Counts | undefined;
   /** In a large run, only the messages within this time (ns) of a counterexample are kept. Null if all messages are kept. */
   readonly near: number | null;
+  /** The number of log lines that were too far from a violation to fit in the page. */
+  readonly omittedLogLines?: number | undefined;
+  /** Whether log lines were read from files, and timed by their own timestamps. An earlier or untimed line has the time 0. */
+  readonly hasStoredLogs?: true | undefined;
   readonly nodes: readonly string[];
   /** The indexes of each group's nodes, in a system with roles. */
   readonly groups?: readonly (readonly number[])[] | undefined;
@@ -45,6 +51,12 @@ export interface Header {
   readonly tables: Readonly<Record<TableName, Packed>>;
   /** The layout of the string table: the number of strings, the size in bytes of their encoded lengths, and the size of their contents. */
   readonly texts: { readonly rows: number; readonly lengths: number; readonly bytes: number };
+}
+
+export interface Counts {
+  readonly operations?: number | undefined;
+  readonly faults?: number | undefined;
+  readonly messages?: number | undefined;
 }
 
 /** The moment after which a failure was inevitable, found by branching the run with different randomness at various times. */
@@ -106,10 +118,20 @@ export interface Finding {
   readonly since?: number | undefined;
   /** The values that the violation involves. */
   readonly values?: readonly string[] | undefined;
+  readonly loss?: Loss | undefined;
   /** The indexes of the faults that may have caused it, likeliest first. Default: the faults active during `ops`. */
   readonly suspects?: { readonly title: string; readonly faults: readonly number[] } | undefined;
   /** In a test of servers, it replaces the list of faults. */
   readonly timeline?: Timeline | undefined;
+}
+
+/** A written value that went missing, and the interval in which it did. */
+export interface Loss {
+  readonly value: string;
+  /** The end of its write, or the start of the last read that returned it, in ns. */
+  readonly after: number;
+  /** The end of the next read, in ns. */
+  readonly before: number;
 }
 
 /** The faults, leaders and evidence of a violation in order, and the logs of stuck nodes. */

@@ -10,7 +10,12 @@ export const REASONS: Readonly<Record<string, string>> = {
   rw: 'did not see',
   wr: 'was read by',
   ww: 'was overwritten by',
-  process: 'same client, then',
+  process: 'same process, then',
   realtime: 'completed before',
   causal: 'led to',
 };
+
+/** Formats a count with its noun, whose plural must end in `s`: `1,200 lines`. */
+export function counted(count: number, noun: string): string {
+  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+}

@@ -71,6 +71,11 @@ export function isErrorLevel(level: number): boolean {
   return level === LEVEL.error || level === LEVEL.crash || level === LEVEL.lost;
 }
 
+/** Whether a program wrote the line, as opposed to Momus. */
+export function isOutputLevel(level: number): boolean {
+  return level <= LEVEL.crash;
+}
+
 /** A table's columns, in storage order. */
 export function columnsOf(table: TableName): [name: string, content: ColumnType][] {
   return Object.entries(TABLES[table]);

@@ -1,6 +1,7 @@
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Finding } from '../format/header.ts';
 import { atTime } from '../run/cursor.ts';
+import { NO_FILTER } from '../run/filter.ts';
 import { coreOf, type Run } from '../run/run.ts';
 import { type Store, useSettled, useView } from '../view/store.ts';
 import type { View } from '../view/view.ts';
@@ -10,10 +11,11 @@ import { drawClient } from './clients.ts';
 import { describeTimeline } from './describe-timeline.ts';
 import type { Frame } from './frame.ts';
 import { type Drawn, hit } from './hit.ts';
-import { drawLegend } from './legend.ts';
+import { Legend } from './legend.tsx';
 import { drawCursor, drawDivergence, drawNames, drawPicked } from './marks.ts';
 import { type DrawnMessages, drawMessages } from './messages.ts';
 import { drawNodes, drawStepLabels } from './nodes.ts';
+import { drawProcessChanges } from './processes.ts';
 import { drawProof } from './proof.ts';
 import { LEFT_MARGIN, RIGHT_MARGIN, sceneOf } from './scene.ts';
 import { Tip } from './tip.tsx';
@@ -29,6 +31,7 @@ interface Props {
 export function Lanes({ store, side, diverged }: Props) {
   const drawn = useRef<Drawn | null>(null);
   const [rows, setRows] = useState({ all: 0, shown: 0 });
+  const [hint, setHint] = useState('');
   const run = store.runs[side]!;
   const draw = useMemo<Draw>(
     () => (pen, width, height, ink) => {
@@ -41,12 +44,13 @@ export function Lanes({ store, side, diverged }: Props) {
       const messages = drawMessages(frame);
       drawStepLabels(frame);
       for (const row of scene.rows) if (row.lane >= 0) drawClient(frame, row);
+      drawProcessChanges(frame);
       drawCursor(frame);
       if (diverged !== undefined) drawDivergence(frame, diverged);
       drawProof(frame);
       drawPicked(frame);
       drawNames(frame);
-      drawLegend(frame, hintOf(frame, messages));
+      setHint(hintOf(frame, messages));
       drawn.current = { run, view, scene, arrows: messages.arrows, proof };
       if (scene.all !== rows.all || scene.shown !== rows.shown)
         setRows({ all: scene.all, shown: scene.shown });
@@ -57,6 +61,10 @@ export function Lanes({ store, side, diverged }: Props) {
     describeTimeline(run, { from, to }, proofOf(store, run)),
   );
   const handlers = useMemo(() => gestures(store, side, () => drawn.current!), [store, side]);
+  const selected = useView(store, (view) => (view.side === side ? view.selected : null));
+  useEffect(() => {
+    if (selected?.kind === 'op' && drawn.current) revealLane(store, drawn.current, run.laneOf(selected.id));
+  }, [selected]);
   return (
     <div class="picture">
       <Tip store={store} side={side} />
@@ -71,8 +79,15 @@ export function Lanes({ store, side, diverged }: Props) {
         {...handlers}
       />
       {rows.all > rows.shown && <ScrollBar store={store} {...rows} />}
+      <Legend run={run} hint={hint} />
     </div>
   );
+}
+
+/** Brings a lane into the picture, if it is filtered out or scrolled away. */
+function revealLane(store: Store, { scene }: Drawn, lane: number): void {
+  if (scene.rows.some((row) => row.lane === lane)) return;
+  store.set({ lanes: 'all', filter: NO_FILTER, scroll: Math.max(0, lane - 2) });
 }
 
 /** The current violation, if it belongs to this run. */
@@ -163,7 +178,7 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
       const thing = hit(drawn(), event.offsetX, event.offsetY);
       if (thing !== null) return store.select(thing, side);
       // A click on the background moves the cursor, which sets the time at which states are shown.
-      const time = Math.max(0, Math.round(drawn().scene.time(event.offsetX)));
+      const time = Math.min(Math.max(0, Math.round(drawn().scene.time(event.offsetX))), store.view.to);
       store.set({ side, selected: null, ...(event.offsetX > LEFT_MARGIN ? { cursor: atTime(time) } : {}) });
     },
     onPointerLeave() {

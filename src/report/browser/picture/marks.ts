@@ -1,10 +1,12 @@
 import { barOf } from './clients.ts';
 import type { Frame } from './frame.ts';
 import { fittedEnd, line, pill, truncateToWidth, widthOf, write } from './pen.ts';
-import { LEFT_MARGIN, LEGEND, RIGHT_MARGIN } from './scene.ts';
+import { laneLabel } from './processes.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN } from './scene.ts';
 
 /** Draws the names of the lanes and nodes, with a bar beside the nodes of each group. */
-export function drawNames({ pen, run, view, scene, ink }: Frame): void {
+export function drawNames(frame: Frame): void {
+  const { pen, run, view, scene, ink } = frame;
   const { names, byEnds } = run.nodeNames;
   const shorten = byEnds ? fittedEnd : truncateToWidth;
   pen.fillStyle = ink.paper;
@@ -17,9 +19,10 @@ export function drawNames({ pen, run, view, scene, ink }: Frame): void {
     pen.fillStyle = ink.faint;
     pen.fillRect(LEFT_MARGIN - 9, first.y + 3, 3, last.y + last.height - first.y - 6);
   }
-  scene.rows.forEach(({ name, lane, node, y, height }, i) => {
+  scene.rows.forEach(({ lane, node, y, height }, i) => {
     if (height < 9 && i % 5 !== 0) return;
-    const isSelected = node >= 0 && view.selected?.kind === 'node' && view.selected.id === node;
+    const name = lane < 0 ? run.header.nodes[node]! : laneLabel(frame, lane);
+    const isSelected = node >= 0 && view.log.node === name;
     const colour = isSelected ? ink.pick : node >= 0 ? ink.ink : ink.soft;
     const size = Math.min(12, Math.max(9, height * 0.7));
     const weight = lane < 0 ? 600 : 400;
@@ -28,7 +31,13 @@ export function drawNames({ pen, run, view, scene, ink }: Frame): void {
     const stem = number === '' ? (names.get(name) ?? name) : name.slice(0, -number.length);
     write(
       pen,
-      shorten(pen, stem, LEFT_MARGIN - 20 - widthOf(pen, number, size, weight), size, weight) + number,
+      (node < 0 ? fittedEnd : shorten)(
+        pen,
+        stem,
+        LEFT_MARGIN - 16 - widthOf(pen, number, size, weight),
+        size,
+        weight,
+      ) + number,
       LEFT_MARGIN - 14,
       y + height / 2 + 0.5,
       colour,
@@ -58,7 +67,7 @@ export function drawCursor({ pen, view, scene, ink }: Frame): void {
   const { x, width, height, top } = scene;
   const at = x(view.cursor.time);
   if (at < LEFT_MARGIN || at > width - RIGHT_MARGIN) return;
-  line(pen, at, 18, at, height - LEGEND, ink.pick, 1.5);
+  line(pen, at, 18, at, height, ink.pick, 1.5);
   pen.fillStyle = ink.pick;
   pen.beginPath();
   pen.moveTo(at - 5, 16);
@@ -73,7 +82,7 @@ export function drawDivergence({ pen, scene, ink }: Frame, time: number): void {
   const at = x(time);
   if (at < LEFT_MARGIN || at > width - RIGHT_MARGIN) return;
   pen.setLineDash([2, 3]);
-  line(pen, at, 18, at, height - LEGEND, ink.ink, 1.5);
+  line(pen, at, 18, at, height, ink.ink, 1.5);
   pen.setLineDash([]);
   const text = 'first difference';
   const room = widthOf(pen, text, 11, 600) + 12;

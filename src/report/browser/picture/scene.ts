@@ -6,11 +6,10 @@ import type { View } from '../view/view.ts';
 /** The width of the name column on the left, and of the right margin, in px. */
 export const LEFT_MARGIN = 92;
 export const RIGHT_MARGIN = 14;
-/** Heights in px: the time axis, the fault labels, the gap between clients and nodes, and the legend. */
+/** Heights in px: the time axis, the fault labels, and the gap between clients and nodes. */
 const AXIS = 22;
 const FAULTS = 20;
 const GAP = 12;
-export const LEGEND = 22;
 /** The minimum readable lane height, in px. If the lanes do not fit at this height, they scroll. */
 const MIN_ROW_HEIGHT = 9;
 const MAX_ROW_HEIGHT = 58;
@@ -53,7 +52,7 @@ export function sceneOf(
   const { nodes, processes } = run.header;
   const { clients, others } = contentOf(run, view, wanted);
   const top = AXIS + FAULTS;
-  const room = height - top - GAP - 6 - LEGEND;
+  const room = height - top - GAP - 6;
   const all = clients.length + others.length;
   const shown = Math.min(all, Math.max(1, Math.floor(room / MIN_ROW_HEIGHT)));
   const scroll = Math.min(view.scroll, all - shown);
@@ -89,7 +88,7 @@ function contentOf(run: Run, { filter }: Pick<View, 'filter'>, wanted: ReadonlyS
   const clients: RowContent[] = [];
   for (const [lane, name] of run.laneNames.entries()) {
     if (wanted !== null && !wanted.has(name)) continue;
-    if (filter.client !== '' && Number(filter.client) !== lane) continue;
+    if (filter.process !== '' && processes[Number(filter.process)]?.lane !== lane) continue;
     const home = homes.get(lane) ?? -1;
     clients.push({ name, lane, node: home >= 0 && !nodesWithClient.has(home) ? home : -1 });
     nodesWithClient.add(home);

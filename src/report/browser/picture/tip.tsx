@@ -53,6 +53,6 @@ function describe(run: Run, { kind, id }: Selectable): readonly [string, string]
         `${header.nodes[log.node[id]! - 1] ?? 'a program'} at ${moment(log.time[id]!, 1e3)}`,
       ];
     case 'node':
-      return [header.nodes[id]!, 'its activity around this time'];
+      return [header.nodes[id]!, 'click to filter the log by this node'];
   }
 }

@@ -60,13 +60,14 @@ export function stepTo(run: Run, from: Cursor, direction: 1 | -1): Cursor | null
   );
 }
 
-function compare(a: Cursor, b: Cursor): number {
+/** Orders cursors by time, and then by source and index. */
+export function compare(a: Cursor, b: Cursor): number {
   return a.time - b.time || a.source - b.source || a.index - b.index;
 }
 
 /** The cursor position for a selected item, or null to leave the cursor where it is. */
 export function momentOf(run: Run, { kind, id }: Selectable): Cursor | null {
-  const { message, log, step } = run;
+  const { message, step } = run;
   switch (kind) {
     case 'op':
       return { time: run.end(id), source: SOURCE.answer, index: id };
@@ -76,11 +77,10 @@ export function momentOf(run: Run, { kind, id }: Selectable): Cursor | null {
       return null;
     default: {
       const wanted = kind === 'log' ? STEP.log : STEP.message;
-      const time = kind === 'log' ? log.time[id]! : message.sent[id]! + Math.max(0, message.took[id]! - 1);
-      const from = binarySearch(step.time.length, (i) => step.time[i]! >= time);
-      for (let i = from; i < step.time.length && step.time[i] === time; i++)
-        if (step.ref[i] === id + 1 && step.kind[i] === wanted) return { time, source: SOURCE.step, index: i };
-      return atTime(time);
+      const index = step.ref.findIndex((ref, i) => ref === id + 1 && step.kind[i] === wanted);
+      if (index >= 0) return { time: step.time[index]!, source: SOURCE.step, index };
+      // A message that was never received has no step.
+      return atTime(message.sent[id]! + Math.max(0, message.took[id]! - 1));
     }
   }
 }
@@ -138,7 +138,7 @@ function stepEvent(run: Run, index: number): Event {
     case STEP.resumed:
       return { who, what: 'resumes' };
     case STEP.log: {
-      const [line] = run.text(run.log.text[id]!).split('\n');
+      const [line] = run.text(run.log.text[id]!).split('\n', 1);
       return { who, what: `${logPrefix(run.log.level[id]!)}${line}`, thing: { kind: 'log', id } };
     }
     default: {

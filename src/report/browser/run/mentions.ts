@@ -32,6 +32,10 @@ function occurrencesOf(run: Run, pattern: RegExp): Selectable[] {
 /** A pattern that matches any of the values as a whole word, in its only group. Undefined if there are no values. */
 export function patternOf(values: readonly string[]): RegExp | undefined {
   if (values.length === 0) return undefined;
-  const texts = values.map((value) => value.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
-  return new RegExp(`(?<![\\w.-])(${texts.join('|')})(?![\\w-]|\\.\\d)`);
+  return new RegExp(`(?<![\\w.-])(${values.map(escapePattern).join('|')})(?![\\w-]|\\.\\d)`);
+}
+
+/** Escapes a text for a regular expression. Browsers before 2025 lack `RegExp.escape`. */
+export function escapePattern(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 }

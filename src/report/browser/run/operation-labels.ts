@@ -76,6 +76,11 @@ export function short(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value).replaceAll('"', '').replaceAll(',', ', ');
 }
 
+/** Formats a JSON value of the report without omissions, with spaces at which it can wrap. */
+export function complete(json: string): string {
+  return json.replace(/("(?:[^"\\]|\\.)*")|[,:]/g, (match, quoted?: string) => quoted ?? `${match} `);
+}
+
 /** Parses a JSON value of the report. An empty string encodes null. */
 export function parsed(json: string): unknown {
   return json === '' ? null : JSON.parse(json);

@@ -1,8 +1,9 @@
 import type { Finding, Header } from '../format/header.ts';
-import { OUTCOMES, STEP } from '../format/tables.ts';
+import { isOutputLevel, OUTCOMES, STEP } from '../format/tables.ts';
 import type { Filter } from './filter.ts';
 import { type LeaderPeriod, leaderPeriodsOf } from './leader-periods.ts';
 import { Memory } from './memory.ts';
+import { binarySearch } from './search.ts';
 import { type ShortNames, shortNames } from './short-names.ts';
 import type { Tables, Unpacked } from './unpack.ts';
 
@@ -22,13 +23,15 @@ export class Run {
   readonly log: Tables['log'];
   readonly memory: Memory;
   readonly reigns: readonly LeaderPeriod[];
-  /** Names of the lanes of clients. */
+  /** The name of each lane's first process, which identifies the lane in both runs of a comparison. */
   readonly laneNames: readonly string[];
   /** Short names of nodes, for narrow places. */
   readonly nodeNames: ShortNames;
   /** The longest delivery time of any message, which bounds how far back a visible arrow can start. */
   readonly slowest: number;
   readonly hasSyncs: boolean;
+  /** Whether a program printed a line, traced an event or crashed. */
+  readonly hasOutput: boolean;
   private readonly laneCache = new Map<string, readonly LaneIndex[]>();
 
   constructor(unpacked: Unpacked) {
@@ -41,6 +44,7 @@ export class Run {
     this.log = tables.log;
     this.slowest = this.message.took.reduce((max, latency) => Math.max(max, latency), 0);
     this.hasSyncs = this.step.kind.includes(STEP.synced);
+    this.hasOutput = this.log.level.some(isOutputLevel);
     this.laneNames = laneNamesOf(header);
     this.nodeNames = shortNames(header.nodes);
     this.memory = new Memory(unpacked);
@@ -78,7 +82,7 @@ export class Run {
     return home < 0 ? nodes.length + process : home;
   }
 
-  /** The name of the endpoint that `callerOf` returns: `client 4`, or the machine's name. */
+  /** The name of the endpoint that `callerOf` returns: `process 4`, or the machine's name. */
   clientOf(op: number): string {
     return this.endpoint(this.callerOf(op));
   }
@@ -87,7 +91,7 @@ export class Run {
   endpoint(number: number): string {
     const { nodes, processes } = this.header;
     const process = processes[number - nodes.length];
-    return nodes[number] ?? nodes[process?.home ?? -1] ?? `client ${process?.name ?? '?'}`;
+    return nodes[number] ?? nodes[process?.home ?? -1] ?? `process ${process?.name ?? '?'}`;
   }
 
   /** The operations of each lane that pass a filter. */
@@ -102,18 +106,29 @@ export class Run {
     return lanes;
   }
 
+  /** The operation that passes a filter and is nearest to a time range. Undefined if none passes. */
+  nearestOperation(filter: Filter, from: number, to: number): number | undefined {
+    const distance = (op: number) => Math.max(0, this.op.start[op]! - to, from - this.end(op));
+    return this.lanes(filter)
+      .flatMap(({ all }) => {
+        const next = binarySearch(all.length, (i) => this.end(all[i]!) >= from);
+        return [...all.subarray(Math.max(0, next - 1), next + 1)];
+      })
+      .sort((a, b) => distance(a) - distance(b))[0];
+  }
+
   private buildLaneIndex(filter: Filter): LaneIndex[] {
     const { op, header } = this;
     const all: number[][] = this.laneNames.map(() => []);
     const laneOf = Int32Array.from(header.processes, ({ lane }) => lane);
     const key = filter.key === '' ? -1 : header.keys.indexOf(filter.key) + 1;
     const node = filter.node === '' ? -1 : header.nodes.indexOf(filter.node) + 1;
-    const lane = filter.client === '' ? -1 : Number(filter.client);
+    const process = filter.process === '' ? -1 : Number(filter.process);
     const outcome = (OUTCOMES as readonly string[]).indexOf(filter.outcome);
     for (let i = 0; i < op.start.length; i++) {
       const opLane = laneOf[op.process[i]!]!;
       if (node >= 0 && op.node[i] !== node) continue;
-      if (lane >= 0 && opLane !== lane) continue;
+      if (process >= 0 && op.process[i] !== process) continue;
       if (outcome >= 0 && op.outcome[i] !== outcome) continue;
       if (key >= 0 && op.key[i] !== key && !this.touches(i, filter.key)) continue;
       all[opLane]!.push(i);
@@ -138,7 +153,7 @@ export class Run {
 /** Names each lane after its first process, or after the machine on which that process runs. */
 function laneNamesOf({ processes, nodes }: Header): string[] {
   const names: string[] = [];
-  for (const { name, lane, home } of processes) names[lane] ??= nodes[home] ?? `client ${name}`;
+  for (const { name, lane, home } of processes) names[lane] ??= nodes[home] ?? `process ${name}`;
   return names;
 }
 

@@ -1,7 +1,6 @@
 import type { Finding } from '../format/header.ts';
 import { STEP } from '../format/tables.ts';
 import { moment } from '../run/clock.ts';
-import { atTime } from '../run/cursor.ts';
 import { type Run, spanOf } from '../run/run.ts';
 import { binarySearch } from '../run/search.ts';
 import type { Store } from '../view/store.ts';
@@ -19,10 +18,10 @@ export function LastSyncs({ store, finding }: { readonly store: Store; readonly 
     <section>
       <h2>Last sync of each node</h2>
       {syncs.length === 0 && <p>No node had synced a file by then.</p>}
-      <ol class="log syncs">
+      <ol class="syncs">
         {syncs.map((id) => (
           <li key={id}>
-            <button type="button" onClick={() => store.set({ cursor: atTime(step.time[id]!) })}>
+            <button type="button" onClick={() => store.goTo(step.time[id]!)}>
               <time>{moment(step.time[id]!)}</time>
               <span>
                 <b>{header.nodes[step.node[id]! - 1]}</b> {run.text(step.ref[id]!)}

@@ -5,7 +5,6 @@ import { parsed } from '../run/operation-labels.ts';
 import type { Run } from '../run/run.ts';
 import type { Store } from '../view/store.ts';
 import { Facts } from './facts.tsx';
-import { NodeLog } from './node-log.tsx';
 
 const FATES: Readonly<Record<number, string>> = {
   [FATE.lost]: 'lost in transit',
@@ -18,7 +17,6 @@ export function MessageDetails({ store, id }: { readonly store: Store; readonly 
   const [from, to] = [message.from[id]!, message.to[id]!];
   const [sent, took] = [message.sent[id]!, message.took[id]!];
   const fate = FATES[message.fate[id]!];
-  const logNode = to < header.nodes.length ? to : from;
   return (
     <>
       <p class="kicker">Message{fate !== undefined && <b class="lost"> {fate}</b>}</p>
@@ -36,9 +34,6 @@ export function MessageDetails({ store, id }: { readonly store: Store; readonly 
         <h2>Content</h2>
         <pre>{contentOf(run, id)}</pre>
       </section>
-      {logNode < header.nodes.length && (
-        <NodeLog store={store} node={logNode} around={sent + Math.max(0, took - 1)} />
-      )}
     </>
   );
 }

@@ -4,17 +4,27 @@ import type { Store } from '../view/store.ts';
 
 /** The checker's message, with each operation's number beside its name. */
 export function Message({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
+  const isOld = store.run.header.counts === undefined;
   return (
     <p class="message">
       {finding[MESSAGE].map((part, i) =>
         typeof part === 'string' ? (
-          part
+          isOld ? (
+            withProcessNames(part)
+          ) : (
+            part
+          )
         ) : (
           <OperationLink key={i} store={store} finding={finding} mention={part} />
         ),
       )}
     </p>
   );
+}
+
+/** Pages of releases up to 0.9 say `client 4` for `process 4`. */
+function withProcessNames(text: string): string {
+  return text.replace(/\bClient (?=\d)/g, 'Process ').replace(/\bclient (?=\d)/g, 'process ');
 }
 
 interface OperationLinkProps {

@@ -1,19 +1,22 @@
+import { counted } from '../format/names.ts';
 import { duration, moment } from '../run/clock.ts';
-import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
+import { complete, completionLabel, invocationLabel, parsed, short } from '../run/operation-labels.ts';
 import type { Run } from '../run/run.ts';
 import { binarySearch } from '../run/search.ts';
 import type { Store } from '../view/store.ts';
 import { Facts } from './facts.tsx';
 import { MessageLine } from './message-details.tsx';
-import { NodeLog } from './node-log.tsx';
 
 const MAX_MESSAGES = 30;
+/** A value with more characters than this is easier to read in a block of its own. */
+const MAX_LABEL_LENGTH = 40;
 
 export function OperationDetails({ store, op }: { readonly store: Store; readonly op: number }) {
   const { run } = store;
   const { start, took } = run.op;
   const number = (store.proof?.run === run ? store.proof.finding.ops.indexOf(op) : -1) + 1;
   const messages = messagesOf(run, op);
+  const [argument, result] = [run.value(op, 'asked'), run.value(op, 'answered')];
   return (
     <>
       <p class="kicker">
@@ -23,12 +26,14 @@ export function OperationDetails({ store, op }: { readonly store: Store; readonl
       <Facts
         rows={[
           ['answer', <b key="answer">{completionLabel(run, op)}</b>],
-          ['client', run.clientOf(op)],
+          ['process', run.header.processes[run.op.process[op]!]!.name],
           ['node', run.nodeOf(op)],
           ['began', moment(start[op]!, 1e3)],
           ['took', took[op] === 0 ? 'never answered' : duration(run.end(op) - start[op]!)],
         ]}
       />
+      <Value title="Argument" json={argument} label={invocationLabel(run, op)} />
+      {result !== argument && <Value title="Result" json={result} label={short(parsed(result))} />}
       {messages.length > 0 && (
         <section>
           <h2>Its messages</h2>
@@ -39,15 +44,31 @@ export function OperationDetails({ store, op }: { readonly store: Store; readonl
           </ul>
         </section>
       )}
-      <NodeLog store={store} node={responderOf(run, op, messages)} around={run.end(op)} />
     </>
   );
 }
 
-/** The node that sent the response, which may differ from the node that received the first request. */
-function responderOf(run: Run, op: number, messages: readonly number[]): number {
-  const from = run.message.from[messages.at(-1) ?? -1] ?? Number.POSITIVE_INFINITY;
-  return from < run.header.nodes.length ? from : run.op.node[op]! - 1;
+/** An argument or result in full, if its label omits something. */
+function Value({
+  title,
+  json,
+  label,
+}: {
+  readonly title: string;
+  readonly json: string;
+  readonly label: string;
+}) {
+  if (!label.includes('…') && json.length <= MAX_LABEL_LENGTH) return null;
+  const value = parsed(json);
+  if (value === null) return null;
+  return (
+    <section>
+      <h2>
+        {title} {Array.isArray(value) && <span class="soft">{counted(value.length, 'element')}</span>}
+      </h2>
+      <pre>{complete(json)}</pre>
+    </section>
+  );
 }
 
 /** The messages that the operation's client sent and received while it was in flight. */

@@ -1,8 +1,7 @@
 import { type Finding, type Logged, MESSAGE } from '../format/header.ts';
 import { headline, headlineOf } from '../format/headline.ts';
-import { faultName } from '../format/names.ts';
+import { counted, faultName } from '../format/names.ts';
 import { duration, isTimed, moment } from '../run/clock.ts';
-import { atTime } from '../run/cursor.ts';
 import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
 import { type Run, spanOf } from '../run/run.ts';
 import { type Store, useView } from '../view/store.ts';
@@ -11,10 +10,8 @@ import { ClusterTimeline } from './cluster-timeline.tsx';
 import { Command } from './command.tsx';
 import { Cycle } from './cycle.tsx';
 import { Facts } from './facts.tsx';
-import { LastLogs } from './last-logs.tsx';
 import { LastSyncs } from './last-syncs.tsx';
 import { Message, pointsAt } from './message.tsx';
-import { NodeLog } from './node-log.tsx';
 import { Stack } from './stack.tsx';
 import { Statements } from './statements.tsx';
 import { Trail } from './trail.tsx';
@@ -75,9 +72,6 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
       <Operations store={store} finding={finding} />
       {finding.timeline && <ClusterTimeline store={store} timeline={finding.timeline} />}
       <Statements store={store} finding={finding} />
-      {event !== null && since !== undefined && (
-        <NodeLog store={store} node={-1} around={event.time} since={since} values={values} />
-      )}
       {values.length > 0 && <Values store={store} values={values} />}
       <ViolationSwitcher store={store} />
       {meaning !== '' && (
@@ -95,10 +89,6 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
       {!finding.timeline && <RelatedFaults store={store} finding={finding} />}
       <Trail store={store} />
       {event === null && <LastSyncs store={store} finding={finding} />}
-      {event === null && <LastLogs store={store} finding={finding} />}
-      {event !== null && since === undefined && (
-        <NodeLog store={store} node={event.node} around={event.time} />
-      )}
     </>
   );
 }
@@ -218,12 +208,7 @@ function LogEntries({ store, number, account, read }: LogEntriesProps) {
       <i class="badge">{number}</i> <b>{store.run.header.nodes[node]}'s log</b>{' '}
       <span class="soft">read at {moment(read)}</span>
       {account.map(({ text, time }, i) => (
-        <button
-          type="button"
-          key={i}
-          disabled={time === null}
-          onClick={() => store.set({ selected: { kind: 'node', id: node }, cursor: atTime(time!) })}
-        >
+        <button type="button" key={i} disabled={time === null} onClick={() => store.goTo(time!)}>
           <code>{text || 'no matching entry'}</code>
           <span class="soft">{time !== null && moment(time)}</span>
         </button>
@@ -307,9 +292,13 @@ function RelatedFaults({ store, finding }: { readonly store: Store; readonly fin
 }
 
 function RunSummary({ run }: { readonly run: Run }) {
-  const { facts, checks, faults, timed } = run.header;
-  const count = (size: number, what: string) =>
-    `${size.toLocaleString('en')} ${what}${size === 1 ? '' : 's'}`;
+  const { facts, checks, counts, timed } = run.header;
+  const { operations = run.op.start.length, faults, messages } = counts ?? {};
+  const totals = [
+    counted(operations, 'operation'),
+    ...(faults === undefined ? [] : [counted(faults, 'fault')]),
+    ...(messages ? [counted(messages, 'message')] : []),
+  ];
   return (
     <section>
       <h2>The run</h2>
@@ -323,8 +312,7 @@ function RunSummary({ run }: { readonly run: Run }) {
         ))}
       </ul>
       <p class="soft">
-        {count(run.op.start.length, 'operation')}, {count(run.message.sent.length, 'message')},{' '}
-        {count(faults.length, 'fault')}
+        {totals.join(', ')}
         {!timed && '; the history has no times, so events are numbered'}
       </p>
     </section>

@@ -37,7 +37,17 @@ const NAMES = { op: 'operation', message: 'message', log: 'log', fault: 'fault',
 
 /** Text with these values highlighted. */
 export function Marked({ text, values }: { readonly text: string; readonly values: readonly string[] }) {
-  const pattern = patternOf(values);
+  return <Highlighted text={text} pattern={patternOf(values)} />;
+}
+
+/** Text with the matches of a pattern highlighted. */
+export function Highlighted({
+  text,
+  pattern,
+}: {
+  readonly text: string;
+  readonly pattern: RegExp | undefined;
+}) {
   if (pattern === undefined) return <>{text}</>;
   // The pattern has one capture group, so `split` puts the matches at the odd indexes.
   return <>{text.split(pattern).map((part, i) => (i % 2 === 1 ? <mark key={i}>{part}</mark> : part))}</>;

@@ -2,10 +2,11 @@ import type { Selectable } from '../run/cursor.ts';
 import { type Filter, NO_FILTER } from '../run/filter.ts';
 import type { View } from './view.ts';
 
-const ITEM_KINDS = ['op', 'message', 'fault', 'log', 'node'] as const satisfies readonly Selectable['kind'][];
+const ITEM_KINDS = ['op', 'message', 'fault', 'log'] as const satisfies readonly Selectable['kind'][];
 
 /** The URL fragment that restores this view. */
-export function linkTo({ side, from, to, finding, lanes, scroll, selected, cursor, filter }: View): string {
+export function linkTo(view: View): string {
+  const { side, from, to, finding, lanes, scroll, selected, cursor, filter, log } = view;
   const parts = new URLSearchParams({
     t: `${from}~${to}`,
     at: [cursor.time, cursor.source, cursor.index].join('~'),
@@ -16,6 +17,9 @@ export function linkTo({ side, from, to, finding, lanes, scroll, selected, curso
   if (finding > 0) parts.set('finding', String(finding));
   if (selected !== null) parts.set(selected.kind, String(selected.id));
   for (const [name, value] of Object.entries(filter)) if (value !== '') parts.set(`only-${name}`, value);
+  if (log.node !== '') parts.set('log-node', log.node);
+  if (log.search !== '') parts.set('search', log.search);
+  if (log.events) parts.set('events', '1');
   return `#${parts}`;
 }
 
@@ -39,6 +43,11 @@ export function viewOf(hash: string): Partial<View> {
     cursor: { time, source, index },
     selected: kind === undefined ? null : { kind, id: number(params.get(kind)) },
     filter,
+    log: {
+      node: params.get('log-node') ?? '',
+      search: params.get('search') ?? '',
+      events: params.has('events'),
+    },
   };
 }
 

@@ -1,6 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Finding } from '../format/header.ts';
 import { atTime, momentOf, type Selectable, stepTo } from '../run/cursor.ts';
+import type { Filter } from '../run/filter.ts';
+import type { LogFilter } from '../run/log-rows.ts';
 import type { Run } from '../run/run.ts';
 import { linkTo, viewOf } from './link.ts';
 import { initialView, type View } from './view.ts';
@@ -38,8 +40,10 @@ export class Store {
     return Math.max(...this.runs.map(({ header }) => header.end));
   }
 
+  /** Changes the view. If the change moves only the cursor, the visible time range follows it. */
   set(change: Partial<View>): void {
-    this.view = { ...this.view, ...change };
+    const range = change.cursor && change.from === undefined ? this.rangeWith(change.cursor.time) : {};
+    this.view = { ...this.view, ...range, ...change };
     for (const listener of this.listeners) listener();
   }
 
@@ -67,10 +71,35 @@ export class Store {
     this.set(initialView(this.runs[side]!, finding, side));
   }
 
-  /** Selects an item: shows its details, and moves the cursor to its time. */
+  /** Selects an item: shows its details, and moves the cursor to its time. For a node, shows only its log, or all logs again. */
   select(selected: Selectable, side = this.view.side): void {
-    const cursor = momentOf(this.runs[side]!, selected);
-    this.set({ side, selected, playing: false, ...(cursor === null ? {} : { cursor }) });
+    const run = this.runs[side]!;
+    const { log } = this.view;
+    const cursor = momentOf(run, selected);
+    if (cursor === null) {
+      const name = run.header.nodes[selected.id]!;
+      this.set({ side, log: { ...log, node: log.node === name ? '' : name } });
+      return;
+    }
+    this.set({ side, selected, cursor, playing: false });
+    if (selected.kind !== 'log') return;
+    // Lift the filters that hide the line.
+    const isOfNode = run.header.nodes[run.log.node[selected.id]! - 1] === log.node;
+    const isMatch = run.text(run.log.text[selected.id]!).toLowerCase().includes(log.search.toLowerCase());
+    this.filterLog({ node: isOfNode ? log.node : '', search: isMatch ? log.search : '' });
+  }
+
+  /** Changes the filter of the diagram, and moves to the nearest matching operation if none is in view. */
+  filter(change: Partial<Filter>): void {
+    const { run, view } = this;
+    const filter = { ...view.filter, ...change };
+    this.set({ filter, lanes: 'all', scroll: 0 });
+    const op = run.nearestOperation(filter, view.from, view.to);
+    if (op !== undefined && (run.end(op) < view.from || run.op.start[op]! > view.to)) this.goTo(run.end(op));
+  }
+
+  filterLog(change: Partial<LogFilter>): void {
+    this.set({ log: { ...this.view.log, ...change } });
   }
 
   /** Zooms out (factor above 1) or in, around a fixed time, which defaults to the cursor's. */
@@ -81,11 +110,9 @@ export class Store {
     this.window(anchor - (anchor - from) * factor, anchor + (to - anchor) * factor);
   }
 
-  /** Moves the cursor to a time and centres the view on it. */
+  /** Moves the cursor to a time. */
   goTo(time: number): void {
-    const half = (this.view.to - this.view.from) / 2;
     this.set({ cursor: atTime(time), playing: false });
-    this.window(time - half, time + half);
   }
 
   pan(fraction: number): void {
@@ -106,22 +133,20 @@ export class Store {
   /** Moves the cursor one event forward or back. */
   step(direction: 1 | -1): void {
     const cursor = stepTo(this.run, this.view.cursor, direction);
-    if (cursor === null) return;
-    const { from, to } = this.view;
-    const span = to - from;
-    const isVisible = cursor.time >= from + span * 0.05 && cursor.time <= to - span * 0.05;
-    this.set({
-      cursor,
-      playing: false,
-      ...(isVisible
-        ? {}
-        : { from: Math.round(cursor.time - span / 2), to: Math.round(cursor.time + span / 2) }),
-    });
+    if (cursor !== null) this.set({ cursor, playing: false });
   }
 
   /** The URL fragment that restores the current view. */
   get link(): string {
     return linkTo(this.view);
+  }
+
+  /** The visible time range if it includes a time, or else a range of the same length around that time. */
+  private rangeWith(time: number): Pick<View, 'from' | 'to'> {
+    const { from, to } = this.view;
+    if (time >= from && time <= to) return { from, to };
+    const begin = Math.round(Math.max(time - (to - from) / 2, -(to - from) * 0.01));
+    return { from: begin, to: begin + to - from };
   }
 
   /** Applies the URL fragment to a view, ignoring references to items that do not exist. */

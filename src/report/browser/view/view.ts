@@ -1,5 +1,6 @@
 import { atTime, type Cursor, type Selectable } from '../run/cursor.ts';
 import { type Filter, NO_FILTER } from '../run/filter.ts';
+import type { LogFilter } from '../run/log-rows.ts';
 import { raceBefore } from '../run/race.ts';
 import { type Run, spanOf } from '../run/run.ts';
 import { binarySearch } from '../run/search.ts';
@@ -18,6 +19,7 @@ export interface View {
   /** The number of lanes scrolled out of view at the top. */
   readonly scroll: number;
   readonly filter: Filter;
+  readonly log: LogFilter;
   /** The item that the text panel describes, or null for the violation. */
   readonly selected: Selectable | null;
   readonly cursor: Cursor;
@@ -36,14 +38,15 @@ export interface Pointer {
 }
 
 /**
- * The initial view of a violation: its counterexample fills the picture, with the cursor at the last response. If the
- * moment at which the first violation became inevitable is known, the view includes it and the cursor starts there.
+ * The initial view of a violation: its counterexample fills the picture, with the cursor at the last response. The cursor starts
+ * instead at the moment at which the first violation became inevitable, if that is known, or where a lost value last existed.
  * Without a violation, the view shows the whole run.
  */
 export function initialView(run: Run, finding: number, side: number): View {
   const proof = windowOf(run, finding);
-  const turn = finding === 0 ? (run.header.turn?.time ?? null) : null;
-  const { from, to, at, lanes } = turn === null ? proof : { ...proof, ...widenToInclude(turn, proof) };
+  const turn = finding === 0 ? run.header.turn?.time : undefined;
+  const cause = turn ?? run.header.findings[finding]?.loss?.after;
+  const { from, to, at, lanes } = cause === undefined ? proof : { ...proof, ...widenToInclude(cause, proof) };
   return {
     side,
     from: Math.round(from),
@@ -52,6 +55,7 @@ export function initialView(run: Run, finding: number, side: number): View {
     lanes,
     scroll: 0,
     filter: NO_FILTER,
+    log: { node: '', search: '', events: !run.hasOutput },
     selected: null,
     cursor: atTime(at),
     hover: null,
@@ -61,11 +65,11 @@ export function initialView(run: Run, finding: number, side: number): View {
   };
 }
 
-/** Widens a time range to include the moment at which the failure became inevitable. */
-function widenToInclude(turn: number, { from, to }: Pick<View, 'from' | 'to'>) {
-  const [first, last] = [Math.min(from, turn), Math.max(to, turn)];
+/** Widens a time range to include a moment, and puts the cursor there. */
+function widenToInclude(at: number, { from, to }: Pick<View, 'from' | 'to'>) {
+  const [first, last] = [Math.min(from, at), Math.max(to, at)];
   const margin = (last - first) * 0.05;
-  return { from: first - margin, to: last + margin, at: turn };
+  return { from: Math.min(from, at - margin), to: Math.max(to, at + margin), at };
 }
 
 /**

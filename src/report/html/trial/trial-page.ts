@@ -29,9 +29,9 @@ export interface ShownTrial {
   readonly facts: readonly (readonly [name: string, value: string])[];
 }
 
-/** Builds the page of one finding. */
-export function trialPage(trial: ShownTrial): string {
-  return page(trial.title, trial.test, article(trial, 'finding', markup`<h1>${trial.title}</h1>`));
+/** Builds the page of one finding. `back` is the relative URL of the page that its header links to. */
+export function trialPage(trial: ShownTrial, back?: string): string {
+  return page(trial.title, trial.test, article(trial, 'finding', markup`<h1>${trial.title}</h1>`), back);
 }
 
 /** Builds the page that lists several findings, and then shows each. `notes` say what the search has covered. */
@@ -63,8 +63,12 @@ ${notes.map((note) => markup`<p class="soft">${note}</p>`)}</nav>`;
   return markup`${list}\n${articles}`;
 }
 
-function page(title: string, test: string, content: Part): string {
-  const body = markup`<header><b class="brand">Momus</b><span class="title">${test}</span><span class="verdict wrong">✗ invalid</span></header>
+function page(title: string, test: string, content: Part, back?: string): string {
+  const brand =
+    back === undefined
+      ? markup`<b class="brand">Momus</b>`
+      : markup`<a class="brand" href="${back}">Momus</a><a class="back-link" href="${back}">‹ Back</a>`;
+  const body = markup`<header>${brand}<span class="title">${test}</span><span class="verdict wrong">✗ invalid</span></header>
 <main>${content}</main>`;
   return document({ name: 'trial', title, body: body.text });
 }

@@ -16,7 +16,8 @@ export function recordedHappenings(
   isCut: (from: NodeId, to: NodeId, time: number) => boolean,
 ): Happening[] {
   const began = readClock(folder);
-  if (began === undefined) return readSamples(folder);
+  const logs = nodes.flatMap((node) => logLines(folder, node, began));
+  if (began === undefined) return [...readSamples(folder), ...logs];
   const packets = packetsOf(join(folder, 'packets.pcap'), nodes, began).flatMap(
     ({ time, from, to, content }, i): Happening[] => {
       const message = i + 1;
@@ -27,7 +28,7 @@ export function recordedHappenings(
       ];
     },
   );
-  return [...readSamples(folder), ...nodes.flatMap((node) => logLines(folder, node, began)), ...packets];
+  return [...readSamples(folder), ...logs, ...packets];
 }
 
 /** Reads the per-second samples of CPU time, memory and leadership. */

@@ -4,25 +4,20 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Happening } from '../../../core/world/happening.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 
-/** Only this many lines from the end of each file are used. */
-const MAX_LINES = 20_000;
-/** Longer lines are truncated. */
-const MAX_LINE_LENGTH = 2_000;
-
 /**
  * Reads the log lines of a node's servers, timed by their own timestamps. `began` is the start of the run in ms since
- * the epoch.
+ * the epoch. If it is unknown, every line gets the time 0.
  */
-export function logLines(folder: string, node: NodeId, began: number): Happening[] {
+export function logLines(folder: string, node: NodeId, began: number | undefined): Happening[] {
   return filesIn(join(folder, 'logs', node)).flatMap((file) => {
     let time = 0;
     const lines = readFileSync(file, 'utf8')
       .split('\n')
       .filter((line) => line !== '');
-    return lines.slice(-MAX_LINES).map((line): Happening => {
+    return lines.map((line): Happening => {
       // A line without a timestamp inherits that of the previous line.
-      time = timeIn(line, began) ?? time;
-      return { time, what: 'console', node, level: logLevelOf(line), text: line.slice(0, MAX_LINE_LENGTH) };
+      if (began !== undefined) time = timeIn(line, began) ?? time;
+      return { time, what: 'console', node, level: logLevelOf(line), text: line };
     });
   });
 }

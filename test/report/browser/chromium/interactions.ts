@@ -97,7 +97,8 @@ async function step(page: Page): Promise<void> {
 }
 
 async function play(page: Page): Promise<void> {
-  await page.keyboard.press('p');
+  // The button keeps the focus, but must not take the space bar.
+  await page.getByRole('button', { name: 'Zoom in' }).click();
   await page.keyboard.press(' ');
   await page.locator('.play[aria-label=Pause]').waitFor();
   const begun = await moment(page);
@@ -114,7 +115,7 @@ async function filter(page: Page): Promise<void> {
   await settled(page);
   await page.mouse.move(5, 5);
   const all = await picture(page);
-  const outcome = page.locator('.choice select').last();
+  const outcome = page.locator('select[name=outcome]');
   await outcome.selectOption('fail');
   await settled(page);
   expect(all.equals(await picture(page))).toBe(false);

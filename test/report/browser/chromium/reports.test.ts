@@ -116,7 +116,8 @@ test("a crash of somebody's own program, whose error is markup", SLOW, async (co
   expect(await page.locator('aside h1').textContent()).toBe('Crashed');
   expect(await page.locator('.message').textContent()).toContain('</script><script>alert(1)</script>');
   expect(await page.locator('.frames').textContent()).toMatch(/onRequest.*notes\.mjs:\d+/);
-  expect(await page.locator('.log .wrong').first().textContent()).toContain('crashes');
+  expect(await page.locator('.log-row[data-kind=crash]').first().textContent()).toContain('</script>');
+  expect(await page.locator('.log-list').textContent()).toContain('<b>served 19</b>');
   await readReport({ page, problems });
 });
 

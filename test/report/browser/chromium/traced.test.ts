@@ -60,10 +60,11 @@ test.runIf(TRACING.isMet() && ETCD.isMet())(
     const syncs = calls.filter(([, , y, width, height]) => width === 4 && height === 4 && nodeAt(y, 15));
     for (const [name, drawn] of Object.entries({ arrows, leaders, syncs }))
       expect(drawn, name).not.toEqual([]);
-    for (const list of ['.log:not(.syncs)', '.syncs'])
-      expect(new Set(await page.locator(`aside ${list} b`).allTextContents()), list).toEqual(
-        new Set(['n1', 'n2', 'n3']),
-      );
+    expect(new Set(await page.locator('aside .syncs b').allTextContents())).toEqual(
+      new Set(['n1', 'n2', 'n3']),
+    );
+    await page.getByRole('searchbox').fill('became leader');
+    await page.locator('.log-row[data-kind=output] mark').first().waitFor();
     expect(problems).toEqual([]);
   },
 );
