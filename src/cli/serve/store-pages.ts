@@ -112,12 +112,12 @@ export class StorePages {
   }
 
   /** Extracts the data from a run's stored HTML report and renders it again. The stored file may contain untrusted scripts. */
-  private async report(_: Site, run: string): Promise<string> {
+  private async report({ links }: Site, run: string): Promise<string> {
     const { store, momus } = this;
     const trial = await storedTrial(store.folderOf(run), momus);
-    if (trial?.report !== undefined) return trialPage(trial);
+    if (trial?.report !== undefined) return trialPage(trial, links.run(run));
     const runs = runsIn(textIn(join(store.folderOf(run), REPORT_FILE)) ?? '');
-    if (runs.length > 0) return html(run, runs);
+    if (runs.length > 0) return html(run, runs, links.run(run));
     const replay = commandForRun('replay', { momus, run, store: store.named });
     throw new NotFound(`The run ${run} has no report yet. This command writes it: ${replay} --report`);
   }

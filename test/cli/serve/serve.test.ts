@@ -1,5 +1,5 @@
 // @module-tag slow
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -62,11 +62,18 @@ test('a run has its proof, its report and the commands to go on with', async () 
   expect(text).toContain(`<code>momus shrink ${ID} --store ${store}</code>`);
   const report = await ask(`/runs/${ID}/report`);
   expect(report.text).toBe(
-    readFileSync(join(store, 'runs', ID, 'report.html'), 'utf8').replace(
-      /<title>.*</,
-      `<title>${ID} - Momus<`,
-    ),
+    readFileSync(join(store, 'runs', ID, 'report.html'), 'utf8')
+      .replace(/<title>.*</, `<title>${ID} - Momus<`)
+      .replace('<div id="page"', `$& data-back="./../../runs/${ID}"`),
   );
+});
+
+test('a run without a report is not called missing', async () => {
+  rmSync(join(copyOfRun('bare'), 'report.html'));
+  expect(await ask('/runs/bare/report')).toMatchObject({
+    status: 404,
+    text: expect.stringContaining('The run bare has no report yet. This command writes it: momus replay bare'),
+  });
 });
 
 test('what others have written is text, and no script of theirs gets through', async () => {
