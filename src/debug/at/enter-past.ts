@@ -47,6 +47,8 @@ export async function enterPast(
   let end: PastEnd | undefined;
   let refused: string | undefined;
   const onMessage = async (message: FromPast, respond: (reply: unknown) => void) => {
+    // Leaving the run kills its remaining commands, which is not part of the result.
+    if (end !== undefined) return;
     switch (message.what) {
       case 'reached':
         listener.onReached(recorded && differenceBefore(at, recorded, builder.build()));

@@ -97,3 +97,15 @@ test('the nodes of an algorithm show their state', async () => {
     took: 0,
   });
 });
+
+test('a simulated server runs Node.js commands, and says why it cannot run another program', async () => {
+  const counters = { system: 'examples/compare/counters.mjs', seed: 1, timeLimit: 3 * SECOND };
+  const options = { at: SECOND, spec: resolveSpec(counters, await registryWith(counters)) };
+  expect(await enter({ host: 'n1', command: ['ls'] }, options)).toMatchObject({
+    notes: [expect.stringMatching(/^cannot run "ls": .* only Node.js scripts; use node -e/)],
+    exitCode: 127,
+  });
+  expect(await enter({ host: 'n1', command: ['node', '-e', 'console.log(7)'] }, options)).toMatchObject({
+    output: '7\n',
+  });
+});

@@ -1,6 +1,6 @@
 // Messaging between the parent process and a module that runs while a run is halted (`HaltCallback`).
 
-import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
+import { EVENTS, outside, THREAD } from '../../../core/determinism/thread-state.ts';
 import type { Notification, ParentMessage } from './protocol.ts';
 
 let flushEvents = () => {};
@@ -12,7 +12,8 @@ export function flushBeforeMessages(flush: () => void): void {
 
 /** Sends a message to the parent's `onMessage`. */
 export function sendToParent(value: unknown): void {
-  flushEvents();
+  // A command's output arrives inside the simulation, where the real clock is forbidden.
+  outside(flushEvents);
   process.send!({ type: 'message', value } satisfies Notification);
 }
 

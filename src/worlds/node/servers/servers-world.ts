@@ -331,12 +331,18 @@ class ServersRun {
       },
       hasPrograms: () => true,
       whyDown: (host) => (machines.get(host)!.alive ? null : 'its server does not run'),
-      execute: (host, { command, onOutput, onEnd }) =>
-        machines.get(host)!.perform(command, {}, ({ code, stdout, stderr }) => {
-          onOutput('stdout', stdout);
-          onOutput('stderr', stderr);
-          onEnd({ exitCode: code, error: null });
-        }),
+      execute(host, { command, onOutput, onEnd }) {
+        try {
+          machines.get(host)!.perform(command, {}, ({ code, stdout, stderr }) => {
+            onOutput('stdout', stdout);
+            onOutput('stderr', stderr);
+            onEnd({ exitCode: code, error: null });
+          });
+        } catch (error) {
+          if (!(error instanceof StartError)) throw error;
+          onEnd({ exitCode: null, error: error.message });
+        }
+      },
     };
   }
 

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { StartError } from '../../../core/errors/start-error.ts';
 import { nodeScript } from '../../../core/world/node-script.ts';
 import type { NodeLocation, ServerProcess } from '../../../core/world/process-deployment.ts';
 import { lineObservation } from '../../../core/world/program-lines.ts';
@@ -159,7 +160,9 @@ export class SimulatedServers implements NodeServers {
   ): Running {
     const script = nodeScript(command);
     if (script === null)
-      throw new Error(`${command[0]} is no Node program, and the simulator runs only those`);
+      throw new StartError(
+        `cannot run "${command.join(' ')}": the sim world runs only Node.js scripts; use node -e SOURCE, or run the test with --world virtual`,
+      );
     const { home } = this.location;
     // Inline source (`node -e`) is written to a file, whose name appears in stacks.
     const file = resolve(folder, script.text === undefined ? script.file : `[${name}]`);
