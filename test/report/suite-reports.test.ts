@@ -81,11 +81,29 @@ test('SARIF names a rule, a place and a fingerprint for each thing that went wro
   expect(results.map(({ level }: { level: string }) => level)).toEqual(['error', 'warning', 'error']);
   for (const { ruleId, ruleIndex } of results) expect(tool.driver.rules[ruleIndex].id).toBe(ruleId);
   expect(results[0].message.text).toBe(WHY.replace('\u0007', '\\u0007'));
+  // With a region, GitHub's upload action would warn that the fingerprint is not the hash of its line.
   expect(results[0].locations[0].physicalLocation).toEqual({
     artifactLocation: { uri: 'regressions/b%20c.yaml' },
-    region: { startLine: 1 },
   });
   expect(results[2].locations[0].physicalLocation.region).toEqual({ startLine: 3, startColumn: 11 });
+});
+
+test('SARIF explains each rule, and links the related lines from the message', () => {
+  const source = [
+    { file: 'a.mjs', line: 3 },
+    { file: 'app/[id].mjs', line: 8 },
+  ];
+  const cases = [{ ...suite.cases[1]!, source }, ...suite.cases.slice(2)];
+  const [{ tool, results }] = JSON.parse(sarif({ name: '', cases }, '1.2.3')).runs;
+  expect(tool.driver.rules).toMatchObject([
+    { id: 'stale-read', help: { text: expect.stringMatching(/^A read returned a value that had been/) } },
+    { id: 'unknown', help: { text: expect.stringMatching(/^The test has no verdict/) } },
+    { id: 'broken-spec', fullDescription: { text: 'The file is not a valid spec.' } },
+  ]);
+  expect(results[0].relatedLocations).toMatchObject([
+    { id: 1, physicalLocation: { region: { startLine: 8 } } },
+  ]);
+  expect(results[0].message.text).toContain(String.raw`Related lines: [app/\[id\].mjs:8](1)`);
 });
 
 test('an annotation for GitHub is one line, and reads back as what was found', () => {
@@ -153,7 +171,7 @@ test('names are text in JUnit XML and in SARIF', () => {
 test('SARIF doubles braces, which would otherwise be placeholders', () => {
   const { results, tool } = JSON.parse(sarif(troubled(['{0}'], 'read {"a": {0}}'), '1.2.3')).runs[0];
   expect(results[0].message.text).toContain('read {{"a": {{0}}}}');
-  expect(tool.driver.rules[0]).toEqual({ id: '{0}', shortDescription: { text: '{{0}}' } });
+  expect(tool.driver.rules[0]).toMatchObject({ id: '{0}', shortDescription: { text: '{{0}}' } });
 });
 
 test('the summary of a workflow is cut below what GitHub takes, and says so', () => {

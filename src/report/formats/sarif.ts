@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
-import { printableLines } from '../../../histories/text/printable.ts';
+import { ANOMALIES } from '../../../checkers/glossary/anomalies.ts';
+import { printable, printableLines } from '../../../histories/text/printable.ts';
+import { own } from '../../core/world/own.ts';
 import { blindSpotTexts } from '../blind-spots.ts';
 import { cut } from '../layout.ts';
 import { countsAsFailure, failureText, type Suite, type SuiteCase } from './suite-case.ts';
@@ -10,6 +12,19 @@ const SCHEMA = 'https://json.schemastore.org/sarif-2.1.0.json';
 const LONGEST_RULE = 255;
 
 const BLIND_SPOT = 'blind-spot';
+
+/** The definitions of the rules: the anomalies, and the other results that a test can have. */
+const DEFINITIONS: Readonly<Record<string, string>> = {
+  [BLIND_SPOT]: 'the test passed, but left something unchecked',
+  unknown: 'the test has no verdict, because a check did not finish or the run proves too little',
+  crash: 'the run ended with an error before it had a verdict',
+  'no-longer-fails': 'a saved test that is expected to fail has passed',
+  'broken-spec': 'the file is not a valid spec',
+  'broken-program': 'the system under test could not be loaded or started',
+  ...ANOMALIES,
+};
+
+const ADVICE = "The alert's message has the details, and the command that replays the run if it was stored.";
 
 /**
  * The failures and blind spots of a suite as SARIF 2.1.0 (OASIS 2020), which code scanning reads. `version` is Momus's own.
@@ -32,10 +47,7 @@ export function sarif({ cases }: Suite, version: string): string {
           driver: {
             name: 'Momus',
             semanticVersion: version,
-            rules: kinds.map((kind) => ({
-              id: kind,
-              shortDescription: { text: messageText(kind.replaceAll('-', ' ')) },
-            })),
+            rules: kinds.map(descriptorOf),
           },
         },
         // Mark the invocation as unsuccessful if a case was stopped, so that its missing findings are not mistaken for a fix.
@@ -46,6 +58,17 @@ export function sarif({ cases }: Suite, version: string): string {
     ],
   };
   return `${JSON.stringify(log, null, 2)}\n`;
+}
+
+function descriptorOf(rule: string) {
+  const definition = own(DEFINITIONS, rule) ?? 'a failure that the test or a custom checker has named';
+  const description = messageText(`${definition[0]!.toUpperCase()}${definition.slice(1)}.`);
+  return {
+    id: rule,
+    shortDescription: { text: messageText(rule.replaceAll('-', ' ')) },
+    fullDescription: { text: description },
+    help: { text: `${description} ${ADVICE}` },
+  };
 }
 
 /** Turns the blind spots of a case into one extra case, which is reported as a note. */
@@ -71,16 +94,20 @@ function resultOf(testCase: SuiteCase, kinds: readonly string[]) {
   const related = source.slice(1);
   const rule = ruleOf(testCase);
   const identity = finding?.id ?? [testCase.file, name ?? [], rule].flat().join(':');
-  const region = { startLine: line ?? 1, ...(column === undefined ? {} : { startColumn: column }) };
+  // GitHub's upload action hashes the line of a region, and warns if our fingerprint differs. It skips a result about a whole file.
+  const region = line === undefined ? undefined : { startLine: line, startColumn: column };
+  // GitHub shows a related location only if the message links to its ID.
+  const links = related.map((place, i) => `[${linkText(`${place.file}:${place.line}`)}](${i + 1})`);
+  const footer = links.length === 0 ? '' : `\n\nRelated lines: ${links.join(', ')}`;
   return {
     ruleId: rule,
     ruleIndex: kinds.indexOf(rule),
     level: state === 'passed' ? 'note' : state === 'unknown' ? 'warning' : 'error',
-    message: { text: messageText(failureText(testCase)) },
+    message: { text: messageText(failureText(testCase)) + footer },
     locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region } }],
     ...(related.length > 0 && {
-      relatedLocations: related.map((place, id) => ({
-        id,
+      relatedLocations: related.map((place, i) => ({
+        id: i + 1,
         physicalLocation: { artifactLocation: { uri: uriOf(place.file) }, region: { startLine: place.line } },
       })),
     }),
@@ -102,6 +129,13 @@ function messageText(text: string): string {
   return printableLines(text)
     .replace(/[{}]/g, '$&$&')
     .replace(/(\\*)\]\(/g, '$1$1\\](');
+}
+
+/** Escapes the text of a link, in which brackets and backslashes are special too. */
+function linkText(text: string): string {
+  return printable(text)
+    .replace(/[{}]/g, '$&$&')
+    .replace(/[\\[\]]/g, '\\$&');
 }
 
 /** Encodes a path as a URI reference. A relative path stays relative, so that it resolves within the repository. */
