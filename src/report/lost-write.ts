@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Anomaly } from '../../checkers/checker.ts';
 import { operationsAbout, scalarsIn, subjectsOf } from '../../checkers/history/subjects.ts';
 import type { History } from '../../histories/history.ts';
@@ -21,6 +22,8 @@ export interface LostWrite {
   readonly seen?: Nanos | undefined;
   /** The end of the first read or check that missed it. */
   readonly missed: Nanos;
+  /** Set if that read went to another node than the write. It may then only be stale, and a later fault may have destroyed the value. */
+  readonly isMissedElsewhere?: true | undefined;
   /** Whether a checker found the loss. A failed check only names the value, which may be wrong in another way. */
   readonly isCertain: boolean;
 }
@@ -46,10 +49,23 @@ export function lostWriteOf(anomaly: Anomaly, history: History): LostWrite | und
   const { f, asked, key } = write;
   const value = longest(scalarsIn(f === 'cas' && Array.isArray(asked) ? asked[1] : asked));
   if (value === undefined) return undefined;
-  const { seen, missed = violatedAt } = findReads(history, write, value, (read) =>
-    read.f === 'read' && read.key === key && Array.isArray(read.answered) ? read.answered : undefined,
-  );
-  return { ...originOf(write), value, key, seen, missed: Math.min(missed, violatedAt), isCertain: true };
+  const witness = rows.at(-1)!;
+  const reads = findReads(history, write, value, (read) => {
+    if (read.f !== 'read' || read.key !== key) return undefined;
+    if (Array.isArray(read.answered)) return read.answered;
+    // A register misses a write only if it returns the older value. Any other value may be newer.
+    const isOlder = isDeepStrictEqual(read.answered, olderValueOf(witness));
+    return (f === 'write' || f === 'cas') && (isOlder || scalarsIn(read.answered).includes(value))
+      ? [read.answered]
+      : undefined;
+  });
+  const missed = Math.min(reads.missed ?? violatedAt, violatedAt);
+  return { ...originOf(write), value, key, ...reads, missed, isCertain: true };
+}
+
+/** The value that a read or a compare-and-set found in a register. */
+function olderValueOf({ f, asked, answered }: ProofRow): unknown {
+  return f === 'cas' && Array.isArray(asked) ? asked[0] : answered;
 }
 
 /** The writes of an operation. A transaction counts only with its writes to the keys of the violation. */
@@ -84,11 +100,11 @@ function lostAppend(
     for (const [f, key, element] of microOperations(write.asked)) {
       if (f !== 'append' || !isInvolved(key)) continue;
       const value = String(element);
-      const { seen, missed } = findReads(history, write, value, (read) => {
+      const { missed, ...reads } = findReads(history, write, value, (read) => {
         const list = microOperations(read.answered).findLast((micro) => micro[0] === 'r' && micro[1] === key);
         return list && ((list[2] ?? []) as readonly unknown[]);
       });
-      if (missed !== undefined) return { ...originOf(write), value, key, seen, missed, isCertain: false };
+      if (missed !== undefined) return { ...originOf(write), value, key, ...reads, missed, isCertain: false };
     }
   return undefined;
 }
@@ -98,7 +114,7 @@ function microOperations(value: unknown): readonly (readonly [f: string, key: Ke
 }
 
 /**
- * Finds the last read that returned a value (`seen`), and the first later read that did not (`missed`). `elementsOf` returns the
+ * Finds the last read that returned a value (`seen`), and the first response of a later read that did not (`missed`). `elementsOf` returns the
  * elements that a read returned, or undefined if the operation is not a relevant read.
  */
 function findReads(
@@ -106,18 +122,22 @@ function findReads(
   write: ProofRow,
   value: string,
   elementsOf: (read: ProofRow) => readonly unknown[] | undefined,
-): Partial<Pick<LostWrite, 'seen' | 'missed'>> {
-  let missed: Nanos | undefined;
-  for (let i = history.length - 1; i > write.last; i--) {
+): Partial<Pick<LostWrite, 'seen' | 'missed' | 'isMissedElsewhere'>> {
+  let seen: Nanos | undefined;
+  let miss: ProofRow | undefined;
+  for (let i = history.length - 1; i > write.last && seen === undefined; i--) {
     if (history.type[i] !== INVOKE || history.type[history.pair[i]!] !== OK) continue;
     const read = rowAround(history, i);
     const elements = elementsOf(read);
     if (elements === undefined) continue;
-    if (scalarsIn(elements).includes(value))
-      return { seen: read.start, ...(missed !== undefined && { missed }) };
-    missed = read.end;
+    if (scalarsIn(elements).includes(value)) seen = read.start;
+    else if (miss === undefined || read.last < miss.last) miss = read;
   }
-  return missed === undefined ? {} : { missed };
+  return {
+    ...(seen !== undefined && { seen }),
+    ...(miss && { missed: miss.end! }),
+    ...(miss && miss.node !== write.node && { isMissedElsewhere: true }),
+  };
 }
 
 function originOf({

@@ -1,12 +1,14 @@
 import type { Anomaly } from '../../checkers/checker.ts';
+import { propertyOf } from '../../checkers/glossary/anomalies.ts';
 import { type FaultSpan, hadEffect } from '../../checkers/history/fault-spans.ts';
 import { groupsOf } from '../../histories/group-events.ts';
 import type { History } from '../../histories/history.ts';
 import { destroys, killsProcess, losesUnsyncedWrites } from '../core/faults/kinds.ts';
 import type { Nanos } from '../core/world/nanos.ts';
+import { struckAt } from './cluster-timeline/fault-effect.ts';
 import { decisiveEvents } from './decisive-events.ts';
 import { type LostWrite, lostWriteOf } from './lost-write.ts';
-import { rowAround } from './proof-row.ts';
+import { type ProofRow, rowAround } from './proof-row.ts';
 import { eventOf, violationTime } from './violation-time.ts';
 
 /** The faults that may have caused a violation. */
@@ -32,7 +34,7 @@ export function relevantFaults(
 ): RelevantFaults {
   if (spans.length === 0) return { spans };
   if (anomaly.observations !== undefined) {
-    const earlier = activeIn(spans, 0, violationTime(anomaly, history));
+    const earlier = activeIn(spans, 0, violationTime(anomaly, history), history);
     return { spans: earlier.filter((span) => hadEffect(span, history)).reverse(), title: 'faults before it' };
   }
   const event = eventOf(anomaly, history);
@@ -47,23 +49,43 @@ export function relevantFaults(
   }
   if (event !== undefined)
     return { spans: beforeEvent(event, anomaly.since ?? 0, history, spans), title: 'faults before it' };
-  return aroundOperations(anomaly, history, spans);
+  const isLostAtMiss = lost?.isCertain && !lost.isMissedElsewhere && anomaly.kind !== 'lost-update';
+  return aroundOperations(anomaly, history, spans, isLostAtMiss ? lost.missed : evidentAt(anomaly, history));
+}
+
+/** When a counterexample showed its violation. A timeout shows nothing, except in a violation of liveness. */
+function evidentAt(anomaly: Anomaly, history: History): Nanos {
+  const isTimeout = ({ outcome }: ProofRow) => outcome === 'info' && propertyOf(anomaly.kind) === 'safety';
+  const rows = withoutRecovery(anomaly).ops.map((i) => rowAround(history, i));
+  return Math.max(...rows.map((row) => (isTimeout(row) ? row.start : (row.end ?? row.start))));
+}
+
+/** Omits the last read of a stale element, which only shows that the element was not lost. */
+export function withoutRecovery(anomaly: Anomaly): Anomaly {
+  const { kind, ops } = anomaly;
+  return kind === 'stale' && ops.length > 2 ? { ...anomaly, ops: ops.slice(0, -1) } : anomaly;
 }
 
 /**
- * Selects the faults around the operations of a counterexample, in this order:
+ * Selects the faults around the operations of a counterexample that struck by `latest`, in this order:
  * 1. For each kind, the latest fault that was active during the operations. Damage outlasts its fault, so a kind without an active
  * fault contributes its latest earlier fault on the network or on an involved node.
  * 2. If no fault was active, the latest earlier fault of each kind on any node.
  * 3. If only final reads reveal the violation, the next fault that destroyed data.
  * 4. The remaining active faults.
  */
-function aroundOperations(anomaly: Anomaly, history: History, spans: readonly FaultSpan[]): RelevantFaults {
+function aroundOperations(
+  anomaly: Anomaly,
+  history: History,
+  all: readonly FaultSpan[],
+  latest: Nanos,
+): RelevantFaults {
+  const spans = activeIn(all, 0, latest, history);
   const rowsOf = (events: readonly number[]) =>
     events.map((i) => rowAround(history, i)).filter(({ process }) => process !== 'nemesis');
   const rows = rowsOf(decisiveEvents(anomaly, history));
   if (rows.length === 0) return { spans: [] };
-  const endOf = (all: typeof rows) => Math.max(...all.map((row) => row.end ?? row.start));
+  const endOf = (some: typeof rows) => Math.max(...some.map((row) => row.end ?? row.start));
   const [begin, end] = [Math.min(...rows.map(({ start }) => start)), endOf(rows)];
   const revealedAt = endOf(rowsOf(anomaly.ops));
   const nodes = new Set(rows.map(({ node }) => node));
@@ -72,7 +94,7 @@ function aroundOperations(anomaly: Anomaly, history: History, spans: readonly Fa
     if (!group.hasClients) for (const node of group.nodes) nodes.add(node);
   const isInvolved = ({ node }: FaultSpan) => node === undefined || nodes.has(node);
 
-  const active = activeIn(spans, begin, end).reverse();
+  const active = activeIn(spans, begin, end, history).reverse();
   const effective = spans.filter((span) => hadEffect(span, history));
   const earlier = effective.filter((span) => span.end < begin).reverse();
   const later = effective.filter(
@@ -85,7 +107,9 @@ function aroundOperations(anomaly: Anomaly, history: History, spans: readonly Fa
     ...(next === undefined ? [] : [next]),
     ...active,
   ]);
-  const areJustActive = end === revealedAt && [...suspects].every((span, i) => span === active[i]);
+  const isComplete = active.length === all.filter((span) => span.begin <= end && span.end >= begin).length;
+  const areJustActive =
+    end === revealedAt && isComplete && [...suspects].every((span, i) => span === active[i]);
   return { spans: [...suspects], ...(!areJustActive && { title: 'most relevant faults' }) };
 }
 
@@ -95,8 +119,8 @@ function firstOfEachKind(spans: readonly FaultSpan[]): FaultSpan[] {
   return [...firsts.values()];
 }
 
-function activeIn(spans: readonly FaultSpan[], from: Nanos, to: Nanos): FaultSpan[] {
-  return spans.filter(({ begin, end }) => begin <= to && end >= from);
+function activeIn(spans: readonly FaultSpan[], from: Nanos, to: Nanos, history: History): FaultSpan[] {
+  return spans.filter((span) => struckAt(span, history) <= to && span.end >= from);
 }
 
 /**
@@ -106,6 +130,7 @@ function activeIn(spans: readonly FaultSpan[], from: Nanos, to: Nanos): FaultSpa
  * - 2: a further destructive fault of a different kind on a node; 0 if it repeats the kind, since nothing is left to destroy.
  * - 0: any fault that ended before the value was last read.
  * Among equal scores, earlier faults come first, because a write is most vulnerable before it is synced and replicated.
+ * The best partition comes at least second, since it can lose a write that no crash has touched.
  */
 function afterWrite(
   lost: LostWrite,
@@ -115,7 +140,7 @@ function afterWrite(
 ): RelevantFaults {
   const { seen = start, missed, node } = lost;
   const acknowledged = lost.operation?.end ?? start;
-  const active = activeIn(spans, start, missed).filter((span) => hadEffect(span, history));
+  const active = activeIn(spans, start, missed, history).filter((span) => hadEffect(span, history));
   const firstDestructiveOnNode = (span: FaultSpan) =>
     active.find((other) => destroysData(other.kind) && other.node === span.node && other.end >= seen);
   const score = (span: FaultSpan) => {
@@ -125,8 +150,13 @@ function afterWrite(
       return span.kind === firstDestructiveOnNode(span)?.kind ? 0 : 2;
     return span.node === node ? 5 : 4;
   };
-  const likely = active.filter((span) => score(span) > 0).length;
-  return { spans: ranked(active, score), ...(likely > 0 && { likely }) };
+  const byScore = ranked(active, score);
+  const likely = byScore.filter((span) => score(span) > 0);
+  const partition = likely.filter(({ kind }) => kind === 'network/cut').slice(0, 1);
+  return {
+    spans: [...new Set([...likely.slice(0, 1), ...partition, ...byScore])],
+    ...(likely.length > 0 && { likely: likely.length }),
+  };
 }
 
 /**
@@ -139,7 +169,9 @@ function beforeEvent(
   history: History,
   spans: readonly FaultSpan[],
 ): FaultSpan[] {
-  const earlier = spans.filter((span) => span.from < event && hadEffect(span, history)).reverse();
+  const earlier = activeIn(spans, 0, history.time[event]!, history)
+    .filter((span) => span.from < event && hadEffect(span, history))
+    .reverse();
   const recent = earlier.filter(({ end }) => end >= since);
   const candidates = recent.length > 0 ? recent : earlier;
   const node = history.node(event);

@@ -6,7 +6,7 @@ import { type Anomaly, type Checker, DEFAULT_BUDGET } from '../../checkers/check
 import { faultsOf } from '../../checkers/history/fault-spans.ts';
 import { setFull } from '../../checkers/sets/set-full.ts';
 import { historyOf } from '../../histories/builder.ts';
-import type { OpEvent } from '../../histories/op.ts';
+import { OK, type OpEvent } from '../../histories/op.ts';
 import { violationOf } from '../../src/debug/why/violation.ts';
 import { proofOf } from '../../src/report/proof.ts';
 import { findingOf } from '../../src/report/record/judged.ts';
@@ -54,6 +54,48 @@ test('a lost write is shown with the faults until the first read that missed it'
   });
 });
 
+test('a partition during a lost write is shown, however many crashes followed', () => {
+  const grudge = { n1: ['n2'] };
+  const cut: OpEvent[] = nemesis(1, 'network/cut', 'n1').map((part) => ({ ...part, value: { grudge } }));
+  const crashes = ['n1', 'n2', 'n3', 'n4'].map((node, i) => kill(3 + i, node));
+  const { faults } = explain(setFull(), cut, op(2, 'add', 7), ...crashes, op(9, 'read', null, []));
+  expect(faults).toEqual([1, 3, 4, 5]);
+});
+
+/** The events of an operation or a fault that completes at `end`, for a history that is then sorted. */
+const lasting = (
+  [invocation, completion]: OpEvent[],
+  end: number,
+  more: Partial<OpEvent> = {},
+): OpEvent[] => [
+  { ...invocation!, ...more, type: 'invoke' },
+  { ...completion!, ...more, time: end * S },
+];
+const sorted = (...events: OpEvent[][]) => events.flat().sort((a, b) => a.time - b.time);
+
+test.each<[string, OpEvent[][]]>([
+  ['a slow read began first', [lasting(op(3, 'read', null, []), 8, { process: 1 }), kill(5)]],
+  [
+    'an aimed kill was waiting',
+    [lasting(nemesis(3, 'process/kill', 'n1'), 5, { value: { node: 'n1', on: 'sync' } })],
+  ],
+  ['no fault lies between the write and the miss', [kill(5)]],
+])('a fault after the first miss is not blamed if %s', (_, more) => {
+  const events = sorted(pause(1), op(2, 'add', 7), op(4, 'read', null, []), op(9, 'read', null, []), ...more);
+  expect(explain(setFull(), events).faults).toEqual([1]);
+});
+
+test('a fault after a miss on another node is shown, since that read may only be stale', () => {
+  const elsewhere = op(3, 'read', null, []).map((part) => ({ ...part, node: 'n2' }));
+  const events = [op(2, 'add', 7), elsewhere, kill(5), op(9, 'read', null, [])];
+  expect(explain(setFull(), ...events).faults).toEqual([5]);
+});
+
+test('a fault after a stale read is not blamed', () => {
+  const events = [pause(1), op(2, 'add', 7), op(3, 'read', null, []), kill(4), op(5, 'read', null, [7])];
+  expect(explain(setFull({ linearizable: true }), ...events).faults).toEqual([1]);
+});
+
 test('a fault that a write has survived is not blamed', () => {
   const events = [op(1, 'add', 7), kill(2), op(3, 'read', null, [7]), kill(4), op(5, 'read', null, [])];
   expect(explain(setFull(), ...events).faults).toEqual([4]);
@@ -91,7 +133,7 @@ function faultsFor(times: readonly number[], events: OpEvent[][], more: Partial<
   const history = historyOf(events.flat());
   const ops = times.map((at) => events.flat().findIndex(({ time }) => time === at * S + 1));
   const entries = more.entries?.map(({ place }) => ({ event: ops[0]!, place }));
-  const anomaly = { kind: 'divergence', message: '', ops, entries };
+  const anomaly = { kind: more.kind ?? 'divergence', message: '', ops, entries };
   return proofOf(anomaly, history, faultsOf(history).spans).faults.map(({ begin }) => begin / S);
 }
 
@@ -111,6 +153,19 @@ test('final reads do not make later faults relevant, except the next that destro
     nemesis(6, 'heal', 'n1'),
   ];
   expect(faultsFor([1.6, 9], [...events, op(9, 'read', null)])).toEqual([1, 3]);
+});
+
+test('a register loses a write at the first read of the older value', () => {
+  const events = [op(1, 'write', 1), op(2, 'write', 2), kill(3), op(4, 'read', null, 1), kill(5, 'n2')];
+  expect(faultsFor([1, 2, 9], [...events, op(9, 'read', null, 1)], { kind: 'lost' })).toEqual([3]);
+});
+
+test('a fault while a client only waits for its timeout is not blamed', () => {
+  const timeout = lasting(op(2, 'write', 1), 6, { process: 1, type: 'info' });
+  const history = historyOf(sorted(pause(1), timeout, op(3, 'read', null, 1), kill(4)));
+  const ops = [history.type.indexOf(OK), history.length - 1];
+  const { faults } = proofOf({ kind: 'nonlinearizable', message: '', ops }, history, faultsOf(history).spans);
+  expect(faults.map(({ begin }) => begin / S)).toEqual([1]);
 });
 
 test('an entry of a log is dated by its operation', () => {

@@ -10,7 +10,7 @@ import { decisiveEvents } from '../decisive-events.ts';
 import { type LostWrite, lostWriteOf } from '../lost-write.ts';
 import { type ProofRow, rowAround } from '../proof-row.ts';
 import { completionText, invocationText } from '../proof-table.ts';
-import { relevantFaults } from '../relevant-faults.ts';
+import { relevantFaults, withoutRecovery } from '../relevant-faults.ts';
 import { eventOf, violationTime } from '../violation-time.ts';
 import type { Candidate } from './entry.ts';
 
@@ -52,9 +52,7 @@ export function evidenceOf(anomaly: Anomaly, history: History): Evidence {
     return { entries, focus: entries.map(({ time }) => time), suspects: restarts.slice(0, 1) };
   }
   if (isStuck(anomaly)) return ofStuckNode(anomaly, history);
-  // The last read of a stale element only shows that the element was not lost.
-  const decisive =
-    kind === 'stale' && anomaly.ops.length > 2 ? { ...anomaly, ops: anomaly.ops.slice(0, -1) } : anomaly;
+  const decisive = withoutRecovery(anomaly);
   const suspects = relevantFaults(decisive, history, exactSpansOf(history)).spans.slice(0, MAX_SUSPECTS);
   if (eventOf(anomaly, history) === undefined) return { ...ofOperations(decisive, history), suspects };
   const time = violationTime(anomaly, history);
