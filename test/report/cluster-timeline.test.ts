@@ -279,7 +279,7 @@ test.each(['G0-realtime', 'lost-write'])('the trail of a %s follows the key of t
 test('the trail does not call a timeout a response', () => {
   const history = merged(op(1, 'add', 3, 3, 'info'), op(2, 'read', null, []));
   const lost = lostWriteOf({ kind: 'lost', message: '', ops: [1, 3] }, history)!;
-  expect(trailOf(lost, new Observations())!.steps[0]!.text).toContain('without an acknowledgement');
+  expect(trailOf(lost, new Observations(), history)!.steps[0]!.text).toContain('without an acknowledgement');
 });
 
 test('the trail finds a short value in a binary record, but not in compressed data', () => {

@@ -3,12 +3,14 @@ import { ANOMALIES } from '../../../checkers/glossary/anomalies.ts';
 import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
+import type { DataTrail } from '../../core/world/data-trail.ts';
 import { own } from '../../core/world/own.ts';
 import { type Edge, type Finding, type Loss, MESSAGE } from '../browser/format/header.ts';
 import { timelineOf } from '../cluster-timeline/timeline.ts';
 import { sanitizeName } from '../layout.ts';
 import { lostWriteOf } from '../lost-write.ts';
 import { relevantFaults } from '../relevant-faults.ts';
+import { explainedBy } from '../trail/followed-write.ts';
 import { crashesFirst, eventOf } from '../violation-time.ts';
 import { linkedMessage } from './linked-message.ts';
 import { type LogGrowth, loggedOf } from './logged.ts';
@@ -33,11 +35,14 @@ export function findingsOf(
   nodes: Names,
   clientsRunOnNodes: boolean,
   logGrowth: LogGrowth,
+  trail?: DataTrail,
 ): Finding[] {
+  const hasTrail = explainedBy(trail, verdicts, history);
   return verdicts.toSorted(crashesFirst).flatMap(({ checker, anomalies, cluster }) =>
     anomalies.slice(0, MAX_PER_CHECKER).map((anomaly) => ({
       ...findingOf(checker, anomaly, history, operations, nodes, clientsRunOnNodes, logGrowth),
       timeline: timelineOf(anomaly, history, cluster),
+      hasTrail: hasTrail(anomaly),
     })),
   );
 }

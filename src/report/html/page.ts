@@ -66,7 +66,7 @@ export class PageMaker {
     const { history, verdicts, atHome, title, facts, commands, valid, counts, why, trail } = shown;
     const end = history.length === 0 ? 1 : Math.max(1, history.time[history.length - 1]!);
     const operations = operationsOf(history, nodes, texts, atHome);
-    const findings = findingsOf(verdicts, history, operations, nodes, atHome, new LogGrowth(trace));
+    const findings = findingsOf(verdicts, history, operations, nodes, atHome, new LogGrowth(trace), trail);
     const faults = pageFaults(history, nodes, end);
     const near = keepNearest(trace, findings, operations.table);
     const log = { ...near.logs, text: near.logs.text.map((i) => texts.number(trace.logTexts[i]!)) };

@@ -1,4 +1,4 @@
-import type { Fault, NodeId } from '../../core/faults/fault.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
 import { killsProcess } from '../../core/faults/kinds.ts';
 import type { CarryingMessage, FileCopy } from '../../core/world/data-trail.ts';
 import type { Happening } from '../../core/world/happening.ts';
@@ -9,19 +9,21 @@ export type Copy = FileCopy & { readonly node: NodeId };
 
 export interface InjectedFault {
   readonly time: Nanos;
-  readonly fault: Fault;
+  readonly kind: string;
+  /** Absent for a fault of the network. */
+  readonly node?: NodeId | undefined;
 }
 
 /** Collects the events of a trace that concern a followed value. */
 export class Observations {
   readonly messages: Message[] = [];
-  readonly faults: InjectedFault[] = [];
+  private readonly faults: InjectedFault[] = [];
   private readonly byId = new Map<number, Copy>();
 
   readonly listen = (happening: Happening): void => {
     const { time } = happening;
-    if (happening.what === 'fault' && happening.answer !== 'was dead')
-      this.faults.push({ time, fault: happening.fault });
+    if (happening.what === 'fault' && happening.answer !== 'was dead' && 'node' in happening.fault)
+      this.faults.push({ time, kind: happening.fault.kind, node: happening.fault.node });
     if (happening.what !== 'data') return;
     const { node, data } = happening;
     if (data.kind === 'message') this.messages.push({ ...data, time, node });
@@ -41,17 +43,21 @@ export class Observations {
 
   /** The first kill or power loss of a node in a period. */
   crashOf(node: NodeId, from: Nanos, to: Nanos): InjectedFault | undefined {
-    return this.faults.find((entry) => entry.time >= from && entry.time <= to && crashes(entry.fault, node));
+    return this.faults.find(
+      (fault) => fault.node === node && fault.time >= from && fault.time <= to && killsProcess(fault.kind),
+    );
   }
 
-  /** The last matching fault at or before a time. */
-  lastFault(time: Nanos, matches: (fault: Fault) => boolean): InjectedFault | undefined {
-    return this.faults.findLast((entry) => entry.time <= time && matches(entry.fault));
+  /** The last fault of a matching kind on a node, at or before a time. */
+  lastFault(node: NodeId, time: Nanos, matches: (kind: string) => boolean): InjectedFault | undefined {
+    return this.faults.findLast((fault) => fault.node === node && fault.time <= time && matches(fault.kind));
   }
 }
 
-export function crashes(fault: Fault, node: NodeId): boolean {
-  return killsProcess(fault.kind) && 'node' in fault && fault.node === node;
+/** The copy that lasted longest. There must be at least one. */
+export function lastToGo(copies: readonly Copy[]): Copy {
+  const endOf = ({ gone }: Copy) => gone?.time ?? Number.POSITIVE_INFINITY;
+  return copies.reduce((best, copy) => (endOf(copy) > endOf(best) ? copy : best));
 }
 
 /** The final name of the file that holds a copy, after any rename. */

@@ -1,3 +1,4 @@
+import type { History } from '../../../histories/history.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { killsProcess } from '../../core/faults/kinds.ts';
 import { type DataTrail, isAmbiguous, type TrailStep } from '../../core/world/data-trail.ts';
@@ -5,8 +6,8 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { shortPhrase } from '../fault-phrase.ts';
 import type { LostWrite } from '../lost-write.ts';
 import { messageName } from '../message-name.ts';
-import { conclusionOf } from './conclusion.ts';
-import { type Copy, fileOf, type Message, type Observations } from './observations.ts';
+import { type Conclusion, conclusionOf } from './conclusion.ts';
+import { type Copy, fileOf, lastToGo, type Message, type Observations } from './observations.ts';
 
 /** A trail shows at most `MAX_NODES` nodes and as many dropped messages, and at most `MAX_FILES` files per node. */
 const MAX_NODES = 5;
@@ -16,13 +17,18 @@ const MAX_FILES = 2;
  * Summarizes what happened to a lost value. Undefined if no node is known to have had it, or if a failed check merely
  * names the value and nothing shows that a fault destroyed it.
  */
-export function trailOf(lost: LostWrite, observations: Observations): DataTrail | undefined {
+export function trailOf(
+  lost: LostWrite,
+  observations: Observations,
+  history: History,
+): DataTrail | undefined {
   const { copies, messages } = observations;
   const { operation } = lost;
   const holders = holdersOf(lost, observations);
   if (holders.size === 0) return undefined;
-  const { sentences, culprit, isDestroyed } = conclusionOf(lost, observations, holders);
-  if (!lost.isCertain && (!isDestroyed || culprit === undefined)) return undefined;
+  const conclusion = conclusionOf(lost, observations, holders, history);
+  const { sentences, culprit, destroyedAt } = conclusion;
+  if (!lost.isCertain && (destroyedAt === undefined || culprit === undefined)) return undefined;
   const nodes = [...holders.keys()].slice(0, MAX_NODES);
   const dropped = messages.filter(({ isDelivered, node }) => !isDelivered && !holders.has(node));
   const isUncertain = isAmbiguous(lost.value);
@@ -33,19 +39,21 @@ export function trailOf(lost: LostWrite, observations: Observations): DataTrail 
       .map((message) => messageStep(message, subject)),
     ...dropped.slice(0, MAX_NODES).map((message) => messageStep(message, subject)),
     ...nodes.flatMap((node) =>
-      mostRelevant(copies.filter((copy) => copy.node === node)).flatMap((copy) => copySteps(copy, subject)),
+      mostRelevant(copies.filter((copy) => copy.node === node))
+        // The end of a write that may not hold the value is shown only up to the known time of the loss.
+        .map((copy) =>
+          copy.isMatch || (copy.gone?.time ?? 0) <= (destroyedAt ?? 0) ? copy : { ...copy, gone: undefined },
+        )
+        .flatMap((copy) => copySteps(copy, subject)),
     ),
     ...(lost.seen === undefined
       ? []
       : [{ time: lost.seen, node: '', text: 'the last read that returns it begins' }]),
     { time: lost.missed, node: '', text: lost.isCertain ? 'a read misses it' : 'it is missed' },
   ];
-  const crashes = nodes.flatMap((node): TrailStep[] => {
-    const isCulprit = culprit !== undefined && 'node' in culprit.fault && culprit.fault.node === node;
-    const crash = isCulprit ? culprit : observations.crashOf(node, holders.get(node)!, lost.missed);
-    if (crash === undefined || !killsProcess(crash.fault.kind)) return [];
-    return [{ time: crash.time, node, text: shortPhrase(crash.fault.kind) }];
-  });
+  const crashes = nodes.flatMap((node) =>
+    crashSteps(node, holders.get(node)!, lost, conclusion, observations),
+  );
   const outcome = lost.isUnacknowledged
     ? 'the operation ends without an acknowledgement'
     : 'the client gets the response';
@@ -59,7 +67,7 @@ export function trailOf(lost: LostWrite, observations: Observations): DataTrail 
       ...(isVisible && isUncertain ? [AMBIGUOUS_NOTE] : []),
       ...sentences,
     ],
-    ...(culprit && { culprit: { kind: culprit.fault.kind, time: culprit.time } }),
+    ...(culprit && { culprit: { kind: culprit.kind, time: culprit.time } }),
   };
 }
 
@@ -85,15 +93,32 @@ function holdersOf({ node, operation }: LostWrite, { messages, copies }: Observa
 
 /** Selects the most informative copies on one node: the first copy, and the copy that lasted longest. */
 function mostRelevant(copies: readonly Copy[]): Copy[] {
-  const endOf = ({ gone }: Copy) => gone?.time ?? Number.MAX_SAFE_INTEGER;
   const isLost = ({ gone }: Copy) => Number(gone?.how === 'lost');
   const [first] = copies;
   if (first === undefined) return [];
   if (!first.isMatch) return copies.toSorted((a, b) => isLost(b) - isLost(a)).slice(0, MAX_FILES);
-  const last = copies.reduce((best, copy) => (endOf(copy) > endOf(best) ? copy : best));
+  const last = lastToGo(copies);
   if (last === first) return [first];
   // If the program itself replaced the first copy with a later one, that step is not worth showing.
   return [isLost(first) ? first : { ...first, gone: undefined, renamed: undefined }, last];
+}
+
+/**
+ * The crash of a node that may have contributed to the loss: the culprit, or else its first crash while it had a copy in a file. A node
+ * that only passed the value on counts until the value was destroyed.
+ */
+function crashSteps(
+  node: NodeId,
+  since: Nanos,
+  { missed }: LostWrite,
+  { culprit, destroyedAt = 0 }: Conclusion,
+  observations: Observations,
+): TrailStep[] {
+  const matches = observations.copies.filter((copy) => copy.node === node && copy.isMatch);
+  let until = observations.messages.some(({ from }) => from === node) ? destroyedAt : 0;
+  if (matches.length > 0) until = lastToGo(matches).gone?.time ?? missed;
+  const crash = culprit?.node === node ? culprit : observations.crashOf(node, since, until);
+  return crash && killsProcess(crash.kind) ? [{ time: crash.time, node, text: shortPhrase(crash.kind) }] : [];
 }
 
 function messageStep({ time, node, from, content, isDelivered }: Message, subject: string): TrailStep {

@@ -1,12 +1,10 @@
 import type { Verdict } from '../../../checkers/checker.ts';
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { PLACEHOLDER } from '../../../histories/placeholders.ts';
 import type { DataTrail, FollowedValue } from '../../core/world/data-trail.ts';
 import type { Halt } from '../../core/world/halt.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
-import { lostWriteOf } from '../../report/lost-write.ts';
-import { destroysData } from '../../report/relevant-faults.ts';
+import { followedWriteOf } from '../../report/trail/followed-write.ts';
 import { Observations } from '../../report/trail/observations.ts';
 import { trailOf } from '../../report/trail/trail.ts';
 
@@ -22,16 +20,13 @@ export interface Following {
 
 /** Prepares to trace the first lost write among a run's violations. Returns undefined if there is none. */
 export function followLostValue(verdicts: readonly Verdict[], history: History): Following | undefined {
-  const mayBeDestroyed = faultsOf(history).spans.some(({ kind }) => destroysData(kind));
-  const lost = verdicts
-    .map(({ anomalies: [first] }) => first && lostWriteOf(first, history))
-    .find((write) => write !== undefined && (write.isCertain || mayBeDestroyed));
+  const lost = followedWriteOf(verdicts, history);
   // A placeholder occurs in no message or file, so its trail would be wrong.
   if (lost === undefined || PLACEHOLDER.test(lost.value)) return undefined;
   const observations = new Observations();
   return {
     halt: { at: 0, module: FOLLOWER, task: lost satisfies FollowedValue },
     onHappening: observations.listen,
-    trail: () => trailOf(lost, observations),
+    trail: () => trailOf(lost, observations, history),
   };
 }

@@ -123,6 +123,8 @@ export interface Finding {
   readonly suspects?: { readonly title: string; readonly faults: readonly number[] } | undefined;
   /** In a test of servers, it replaces the list of faults. */
   readonly timeline?: Timeline | undefined;
+  /** Whether the run's trail is about the value that this violation lost. Absent in pages of older releases. */
+  readonly hasTrail?: boolean | undefined;
 }
 
 /** A written value that went missing, and the interval in which it did. */

@@ -87,7 +87,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
       )}
       <Chain store={store} finding={finding} />
       {!finding.timeline && <RelatedFaults store={store} finding={finding} />}
-      <Trail store={store} />
+      <Trail store={store} finding={finding} />
       {event === null && <LastSyncs store={store} finding={finding} />}
     </>
   );

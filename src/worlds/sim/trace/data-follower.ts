@@ -88,8 +88,8 @@ class DataFollower {
     const observer = (event: DiskEvent) => {
       if (!this.isFollowing()) return;
       copies.observe(event, disk, sim.now);
-      // After data is lost, the same few bytes probably belong to a new record at the same offset, so stop matching this context.
-      if (event.call === 'lost' && this.contexts.get(node)?.has(event.file))
+      // After the last copy is lost, the same few bytes probably belong to a new record at the same offset, so stop matching this context.
+      if (event.call === 'lost' && !copies.hasMatch && this.contexts.get(node)?.has(event.file))
         this.contexts.get(node)!.set(event.file, '');
       if (event.call === 'write' && this.copies < MAX_COPIES) this.search(node, event, copies);
     };

@@ -8,6 +8,13 @@ type Range = readonly [from: number, to: number];
 interface Tracked {
   copy: FileCopy;
   readonly ranges: Range[];
+  /** The file's name before its rename, until another file takes that name. */
+  formerName?: string | undefined;
+  /** Whether its bytes and its name were both seen to be durable. */
+  isDurable?: boolean;
+  /** The durable copy that its rename replaced, which returns if a fault undoes the rename. */
+  replaced?: Tracked | undefined;
+  restoredAt?: Nanos;
 }
 
 /** Tracks the byte ranges that hold copies of a value on one disk, through syncs, renames and faults, until the copies are gone. */
@@ -18,6 +25,11 @@ export class FileCopies {
   /** `report` receives a copy whenever it changes. */
   constructor(report: (copy: FileCopy) => void) {
     this.report = report;
+  }
+
+  /** Whether a file is known to contain the value now. */
+  get hasMatch(): boolean {
+    return this.live.some(({ copy }) => copy.isMatch);
   }
 
   /** Starts tracking a range. Unconfirmed ranges, which might hold the value, are merged into one copy per file. */
@@ -40,6 +52,8 @@ export class FileCopies {
       for (const tracked of removed) this.change(tracked, { gone: { time, how } });
       this.live = this.live.filter((tracked) => !removed.includes(tracked));
     };
+    if (event.call === 'create' || event.call === 'write')
+      for (const tracked of this.live) if (tracked.formerName === event.file) tracked.formerName = undefined;
     switch (event.call) {
       case 'write': {
         const written: Range = [event.at, event.at + event.bytes.length];
@@ -59,11 +73,16 @@ export class FileCopies {
       case 'remove':
         end(inFile(event.file), 'removed');
         break;
-      case 'rename':
+      case 'rename': {
         if (event.to === event.file) break;
+        const replaced = inFile(event.to).find(({ copy, isDurable }) => copy.isMatch && isDurable);
         end(inFile(event.to), 'replaced');
-        for (const tracked of inFile(event.file)) this.change(tracked, { renamed: { time, to: event.to } });
+        for (const tracked of inFile(event.file)) {
+          Object.assign(tracked, { formerName: event.file, isDurable: false, replaced });
+          this.change(tracked, { renamed: { time, to: event.to } });
+        }
         break;
+      }
       case 'synced':
         if (!event.failed) this.noteSynced(disk, time);
         else
@@ -72,13 +91,20 @@ export class FileCopies {
         break;
       case 'lost': {
         // A fault that undoes a rename may report either name. An event without ranges means that the whole file is lost.
-        const affected = this.live.filter(
-          ({ copy }) => copy.file === event.file || currentName(copy) === event.file,
+        const lost = this.live.filter(
+          ({ copy, formerName, ranges, restoredAt }) =>
+            restoredAt !== time &&
+            (formerName === event.file || currentName(copy) === event.file) &&
+            (event.ranges.length === 0 || overlap(ranges, event.ranges)),
         );
-        end(
-          affected.filter(({ ranges }) => event.ranges.length === 0 || overlap(ranges, event.ranges)),
-          'lost',
-        );
+        end(lost, 'lost');
+        const restored = lost.find(({ replaced }) => replaced !== undefined)?.replaced;
+        if (restored !== undefined && event.ranges.length === 0) {
+          // A fault reports both names of a rename, and the second report must not end the restored copy.
+          restored.restoredAt = time;
+          this.live.push(restored);
+          this.change(restored, { gone: undefined });
+        }
         break;
       }
     }
@@ -86,12 +112,16 @@ export class FileCopies {
 
   /** Asks the disk which copies are now durable, since a sync may also cover other files. */
   private noteSynced(disk: MachineDisk, time: Nanos): void {
-    const unsyncedCopies = this.live.filter(isUnsynced);
-    if (unsyncedCopies.length === 0) return;
+    const pending = this.live.filter(({ isDurable }) => !isDurable);
+    if (pending.length === 0) return;
     const unsynced = disk.unsyncedData();
-    const isDurable = ({ copy, ranges }: Tracked) =>
-      !unsynced.some((data) => data.file === currentName(copy) && overlap(ranges, data.ranges));
-    for (const tracked of unsyncedCopies.filter(isDurable)) this.change(tracked, { synced: time });
+    for (const tracked of pending) {
+      const changes = unsynced.find(({ file }) => file === currentName(tracked.copy));
+      if (isUnsynced(tracked) && !overlap(tracked.ranges, changes?.ranges ?? []))
+        this.change(tracked, { synced: time });
+      if (changes === undefined)
+        Object.assign(tracked, { isDurable: true, formerName: undefined, replaced: undefined });
+    }
   }
 
   private change(tracked: Tracked, change: Partial<FileCopy>): void {
