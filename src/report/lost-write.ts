@@ -22,8 +22,8 @@ export interface LostWrite {
   readonly seen?: Nanos | undefined;
   /** The end of the first read or check that missed it. */
   readonly missed: Nanos;
-  /** Set if that read went to another node than the write. It may then only be stale, and a later fault may have destroyed the value. */
-  readonly isMissedElsewhere?: true | undefined;
+  /** The node of that read, if it is known. */
+  readonly missedOn?: string | undefined;
   /** Whether a checker found the loss. A failed check only names the value, which may be wrong in another way. */
   readonly isCertain: boolean;
 }
@@ -122,7 +122,7 @@ function findReads(
   write: ProofRow,
   value: string,
   elementsOf: (read: ProofRow) => readonly unknown[] | undefined,
-): Partial<Pick<LostWrite, 'seen' | 'missed' | 'isMissedElsewhere'>> {
+): Partial<Pick<LostWrite, 'seen' | 'missed' | 'missedOn'>> {
   let seen: Nanos | undefined;
   let miss: ProofRow | undefined;
   for (let i = history.length - 1; i > write.last && seen === undefined; i--) {
@@ -135,8 +135,7 @@ function findReads(
   }
   return {
     ...(seen !== undefined && { seen }),
-    ...(miss && { missed: miss.end! }),
-    ...(miss && miss.node !== write.node && { isMissedElsewhere: true }),
+    ...(miss && { missed: miss.end!, missedOn: miss.node }),
   };
 }
 

@@ -49,7 +49,8 @@ export function relevantFaults(
   }
   if (event !== undefined)
     return { spans: beforeEvent(event, anomaly.since ?? 0, history, spans), title: 'faults before it' };
-  const isLostAtMiss = lost?.isCertain && !lost.isMissedElsewhere && anomaly.kind !== 'lost-update';
+  // A read on another node may only be stale, and a later fault may then have destroyed the value.
+  const isLostAtMiss = lost?.isCertain && lost.missedOn === lost.node && anomaly.kind !== 'lost-update';
   return aroundOperations(anomaly, history, spans, isLostAtMiss ? lost.missed : evidentAt(anomaly, history));
 }
 

@@ -100,7 +100,7 @@ function ofOperations(anomaly: Anomaly, history: History): Omit<Evidence, 'suspe
   const misses = readsThatMiss(lost, history);
   const firstMiss = misses[0]?.end;
   const missAt = (time: Nanos) => {
-    const node = misses.find(({ end }) => end === time)?.node;
+    const node = misses.find(({ end }) => end === time)?.node ?? lost.missedOn;
     return entryAt(time, `a read${node === undefined ? '' : ` at ${node}`} misses ${value}`);
   };
   // An earlier read than that of the counterexample may be the first evidence.
