@@ -12,7 +12,9 @@ import { withoutSecrets } from '../../core/spec/secret-parameters.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { ownSettings } from '../../core/world/server-parameters.ts';
 import type { Weakness } from '../../core/world/system.ts';
+import { lostWriteOf } from '../../report/lost-write.ts';
 import { locatingEvents } from '../../report/violation-time.ts';
+import { hasCurrentReads } from '../../run/judging/continuation.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
 import { drawnSettings } from './drawn-settings.ts';
 import { worstClassOf } from './fault-classes.ts';
@@ -61,6 +63,8 @@ export interface Cause {
   readonly trigger?: string | undefined;
   /** The subset of `faults` that had no effect, such as kills of dead nodes. */
   readonly ineffective?: readonly string[] | undefined;
+  /** The subset of `faults` that began only after a read had missed the lost write. They count for the ID, but reports omit them. */
+  readonly afterLoss?: readonly string[] | undefined;
   /** The patterns of the files that lost unsynced changes. */
   readonly files?: readonly string[] | undefined;
   /** See `drawnSettings`. */
@@ -98,6 +102,7 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
     const faults = faultsBefore(events, history);
     const effective = faultsBefore(events, history, hadEffect);
     const ineffective = faults.filter((name) => !effective.includes(name));
+    const afterLoss = faultsAfterLoss(test, anomaly, history).filter((name) => faults.includes(name));
     const files = lostFilesBefore(events, history);
     const variants = variantsOf(symptom, shown, sourceLine).flatMap((variant) => inTrial(variant, outcome));
     const trigger = triggerIn(outcome.verdicts)?.needs;
@@ -117,6 +122,7 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
       faults,
       ...(trigger && { trigger }),
       ...(ineffective.length > 0 && { ineffective }),
+      ...(afterLoss.length > 0 && { afterLoss }),
       ...(files.length > 0 && { files }),
       ...(settings.length > 0 && { settings }),
       ...(weakness && {
@@ -136,6 +142,14 @@ export function causesOf(test: ResolvedSpec, outcome: Outcome, history: History)
     ...(follows && { follows: idOf(follows) }),
     ...(restartsAfter && { restartsAfter: idOf(restartsAfter) }),
   }));
+}
+
+/** Only if reads cannot be stale does the first miss show that the write was already lost. */
+function faultsAfterLoss(test: ResolvedSpec, anomaly: Anomaly, history: History): string[] {
+  const lost = test.kind === 'system' && hasCurrentReads(test) ? lostWriteOf(anomaly, history) : undefined;
+  if (!lost?.isCertain) return [];
+  const earlier = faultsBefore([], history, ({ begin }) => begin <= lost.missed);
+  return faultsBefore([], history).filter((name) => !earlier.includes(name));
 }
 
 function identityOf(

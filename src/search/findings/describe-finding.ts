@@ -135,6 +135,7 @@ function factsOf(sightings: readonly Seen[]): Facts {
     evidence.flatMap(({ cause: { upstream: bug } }) => (bug ? [[bug.link, bug]] : [])),
   );
   const { settings = [], needs } = smallest ?? {};
+  const early = faults.filter((name) => !cause.afterLoss?.includes(name));
   return {
     system: spec.system,
     bugs: spec.bugs,
@@ -144,7 +145,7 @@ function factsOf(sightings: readonly Seen[]): Facts {
     symptom: cause.symptom,
     summary: cause.documented?.about ?? summary,
     ...(isQuoted && cause.documented === undefined && { isQuoted }),
-    needs: [...faults, ...(observed.trigger === undefined ? [] : [observed.trigger]), ...settings],
+    needs: [...early, ...(observed.trigger === undefined ? [] : [observed.trigger]), ...settings],
     ...(needs !== undefined && dependsOnFaults(cause) && { faultClass: needs }),
     ...(settings.length > 0 && { settings }),
     ...(smallest && cause.files && { files: cause.files }),

@@ -72,7 +72,9 @@ test('a run without a report is not called missing', async () => {
   rmSync(join(copyOfRun('bare'), 'report.html'));
   expect(await ask('/runs/bare/report')).toMatchObject({
     status: 404,
-    text: expect.stringContaining('The run bare has no report yet. This command writes it: momus replay bare'),
+    text: expect.stringContaining(
+      'The run bare has no report yet. This command writes it: momus replay bare',
+    ),
   });
 });
 

@@ -623,6 +623,24 @@ describe('the list of findings', () => {
   });
 });
 
+test('a finding does not list a fault that came after a read had missed the lost write, and keeps its ID', () => {
+  const builder = new HistoryBuilder();
+  const add = (time: number, process: number | 'nemesis', f: string, value: unknown, result = value) => {
+    builder.append({ time, process, type: 'invoke', f, value });
+    builder.append({ time, process, type: process === 'nemesis' ? 'info' : 'ok', f, value: result });
+  };
+  add(1, 0, 'add', 7);
+  add(2, 'nemesis', 'process/pause', { node: 'n1' });
+  add(3, 0, 'read', null, []);
+  add(4, 'nemesis', KILL, { node: 'n1' });
+  add(5, 0, 'read', null, []);
+  const verdicts = [
+    { checker: 'any', valid: false, anomalies: [{ kind: 'lost', message: '', ops: [1, 9] }] },
+  ];
+  const run = causesOf(ETCD, { spec: ETCD.spec, verdicts } as unknown as Outcome, builder.build());
+  expect(findingsOf([run]).all).toMatchObject([{ id: idOf([KILL], ['lost']), needs: ['pause'] }]);
+});
+
 test('a failed integrity check has one ID for each message, whichever faults preceded it', () => {
   const failed = (error: string) => [{ kind: 'corrupt-state', subtype: 'saved-users', error }];
   const id = idOf([POWER_LOSS], failed('n1 has lost user1'));
