@@ -11,6 +11,8 @@ const WORKER_SUFFIX = '/worker-process/serve.js\0';
 /** The flag in /proc/PID/stat of a process that is exiting. */
 const PF_EXITING = 4;
 
+const WNOHANG = 1;
+
 /**
  * Kills the idle worker processes and waits for them, so that `time` includes their CPU time: the kernel adds a child's
  * CPU time to its parent's only when the parent waits for it. Node cannot wait for the children of a thread that has
@@ -26,6 +28,23 @@ export function reapWorkers(): void {
   } catch {
     // Without /proc or glibc the workers end by themselves, and only the accounting is incomplete.
   }
+}
+
+/**
+ * Returns a function that waits for the children of terminated threads, which would otherwise remain zombies. It takes only those that
+ * were zombies at its previous call too, since Node reaps the children of this thread at once. No other thread may have children.
+ */
+export function zombieReaper(): () => void {
+  let earlier: number[] = [];
+  return () => {
+    try {
+      const zombies = children().filter((pid) => processStat(pid)?.state === 'Z');
+      for (const pid of zombies) if (earlier.includes(pid)) bindWaitpid()(pid, 0, WNOHANG);
+      earlier = zombies;
+    } catch {
+      // Without /proc or glibc they remain until this process ends.
+    }
+  };
 }
 
 function children(): number[] {

@@ -7,6 +7,7 @@ import { HEAL } from '../core/controller/interpreter.ts';
 import { type CallPlace, callPlaceIn } from '../core/faults/aim.ts';
 import { type FileRanges, LATE_LOSS } from '../core/faults/storage/disk-event.ts';
 import type { Nanos } from '../core/world/nanos.ts';
+import { struckAt } from './cluster-timeline/fault-effect.ts';
 import { type ProofRow, rowAround } from './proof-row.ts';
 import { relevantFaults } from './relevant-faults.ts';
 
@@ -54,7 +55,8 @@ export function proofOf(anomaly: Anomaly, history: History, spans: readonly Faul
   };
 }
 
-export function proofFault({ kind, from, to, begin, end, part }: FaultSpan, history: History): ProofFault {
+export function proofFault(span: FaultSpan, history: History): ProofFault {
+  const { kind, from, to, end, part } = span;
   const outcome = history.pair[from]! < 0 ? null : history.value(history.pair[from]!);
   const damage = damageIn(
     outcome === 'soon' && kind === 'disk/lose-unsynced' ? lateLoss(history, from) : outcome,
@@ -66,7 +68,7 @@ export function proofFault({ kind, from, to, begin, end, part }: FaultSpan, hist
   return {
     kind,
     value: part ?? history.value(from),
-    begin,
+    begin: Math.min(struckAt(span, history), end),
     end: isPermanent ? undefined : end,
     ...(damage.length > 0 && { damage }),
     ...(place !== undefined && { place }),

@@ -147,6 +147,7 @@ export class CampaignFolder {
   removePages(): void {
     withStoreErrors(this.store, () => {
       for (const name of [CAMPAIGN_PAGE, FINDING_PAGES]) removeTree(join(this.path, name));
+      removeTree(join(this.store, CAMPAIGN_PAGE));
     });
   }
 

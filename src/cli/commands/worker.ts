@@ -7,13 +7,19 @@ import { serveQueue } from '../../search/campaign/queue/serve.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { WorkerFlags } from '../flags/flags.ts';
 import { poolForAny } from '../flags/threads.ts';
+import { zombieReaper } from '../reap-workers.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+
+/** How often an idle worker reaps the processes of its earlier campaigns, in ms. */
+const REAP_INTERVAL = 2_000;
 
 /** `momus worker`: runs batches of campaign runs from a queue until it is stopped. Returns the exit code. */
 export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<number> {
   const refuse = onlySystemsIn(flags.systems, flags.realTime);
   const pools = new CampaignPools(() => poolForAny(flags.threads));
+  const reap = zombieReaper();
+  const reaper = setInterval(() => pools.isEmpty && reap(), REAP_INTERVAL);
   try {
     const onRefusal = (reason: string) => terminal.err(terminal.paintErr.yellow(`this worker ${reason}`));
     const serving = await serveQueue(flags.queue, pools, { refuse, onRefusal });
@@ -38,6 +44,7 @@ export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<nu
     terminal.out(`performed ${counted(serving.chunks, 'chunk')} of runs`);
     return EXIT.valid;
   } finally {
+    clearInterval(reaper);
     await pools.close();
   }
 }

@@ -15,7 +15,7 @@ import { evidenceOf, factsOf, findingName, frequencyOf } from '../reports/findin
 import { MAX_NAME_LENGTH, type ShownCampaign } from './campaign.ts';
 import { command, dateOf, facts, frame, link, type Site, section, table } from './frame.ts';
 import { reportLink } from './run.ts';
-import { lastOutput, violation } from './violation.ts';
+import { lastOutput, trailSection, violation } from './violation.ts';
 
 const STATUSES: Readonly<Record<Finding['status'], string>> = {
   new: 'New finding',
@@ -51,7 +51,7 @@ ${facts([
   ['smallest run', run && link(hasRecord ? site.links.run(run) : undefined, run)],
 ])}
 ${hasRecord ? reportLink(site, record) : record && markup`<p class="doubt">${record}</p>`}</section>`,
-    hasRecord && record.findings.map(violation),
+    hasRecord && [trailSection(record), record.findings.map(violation)],
     section('Next steps', commands(shown, hasRecord ? record : undefined, location)),
     section('Campaigns with this finding', nightTable(site, shown)),
     hasRecord && lastOutput(record),
@@ -115,12 +115,19 @@ function commands(
 }
 
 function nightTable({ links }: Site, { finding, nights }: ShownFinding): Part {
-  const rows = nights.flatMap(({ name, startedAt, findings }) => {
+  const rows = nights.flatMap(({ name, startedAt, findings, hasPage }) => {
     const same = findings.find(
       ({ id, also }) => id === finding.id || also.includes(finding.id) || finding.also.includes(id),
     );
     if (same === undefined) return [];
-    return [[dateOf(startedAt), link(links.campaign(name), name), same.status, counted(same.count, 'run')]];
+    return [
+      [
+        dateOf(startedAt),
+        link(hasPage || links.isServed ? links.campaign(name) : undefined, name),
+        same.status,
+        counted(same.count, 'run'),
+      ],
+    ];
   });
   return table('', ['started', 'campaign', 'status', 'seen in'], rows);
 }

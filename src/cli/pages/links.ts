@@ -5,9 +5,9 @@ import { REPORT_FILE } from '../../store/run-folder.ts';
 export interface Links {
   readonly isServed: boolean;
   readonly home: string;
-  /** These are undefined for a page that may not exist. */
-  campaign(name: string): string | undefined;
-  finding(campaign: string, id: string): string | undefined;
+  campaign(name: string): string;
+  finding(campaign: string, id: string): string;
+  /** Only `momus serve` has a page for each run. */
   run(id: string): string | undefined;
   report(id: string): string;
 }
@@ -27,17 +27,16 @@ export function servedLinks(depth: number): Links {
   };
 }
 
-/** The links of a file that is this many directories below the directory of the campaign `own`. */
+/** The links of a file that is this many directories deep in the store, and belongs to the campaign `own`. */
 export function fileLinks(own: string, depth: number): Links {
-  const folder = `./${'../'.repeat(depth)}`;
-  const home = `${folder}${CAMPAIGN_PAGE}`;
+  const root = `./${'../'.repeat(depth)}`;
+  const campaign = (name: string) => `${root}campaigns/${encoded(name)}/${CAMPAIGN_PAGE}`;
   return {
     isServed: false,
-    home,
-    campaign: (name) => (name === own ? home : undefined),
-    finding: (campaign, id) =>
-      campaign === own ? `${folder}${FINDING_PAGES}/${encoded(id)}.html` : undefined,
+    home: campaign(own),
+    campaign,
+    finding: (name, id) => `${root}campaigns/${encoded(name)}/${FINDING_PAGES}/${encoded(id)}.html`,
     run: () => undefined,
-    report: (id) => `${folder}../../runs/${encoded(id)}/${REPORT_FILE}`,
+    report: (id) => `${root}runs/${encoded(id)}/${REPORT_FILE}`,
   };
 }

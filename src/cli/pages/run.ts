@@ -9,7 +9,7 @@ import type { Finding } from '../../search/findings/finding.ts';
 import { findingName, needsOf } from '../reports/finding-list.ts';
 import { MAX_NAME_LENGTH } from './campaign.ts';
 import { command, facts, frame, link, mark, type Site, section } from './frame.ts';
-import { lastOutput, violation } from './violation.ts';
+import { lastOutput, trailSection, violation } from './violation.ts';
 
 /** A finding of the campaign that has stored a run. */
 export type FindingOfRun = readonly [campaign: string, finding: Finding];
@@ -32,6 +32,7 @@ export function runPage(site: Site, record: RunRecord, findings: readonly Findin
 ${reason !== undefined && markup`<p class="message">${sentences(reason)}</p>`}
 ${facts(findingFacts)}${reportLink(site, record)}</section>`,
     record.findings.map(violation),
+    trailSection(record),
     section(
       'Next steps',
       command('Run it again', commands.replay),

@@ -11,7 +11,7 @@ import { campaignPage } from './campaign.ts';
 import { findingPage } from './finding.ts';
 import { fileLinks } from './links.ts';
 
-/** Writes the pages of a campaign and its findings to its directory, and prints the path. An error does not change the verdict. */
+/** Writes the pages of a campaign and its findings to its directory, and prints the path. The top of the store gets a copy. An error does not change the verdict. */
 export async function writeCampaignPages(
   state: CampaignState,
   store: Store,
@@ -31,10 +31,11 @@ export async function writeCampaignPages(
     if (findings.length > 0) makeFolders(join(path, FINDING_PAGES));
     const nights = findings.length > 0 ? nightsIn(store) : [];
     for (const finding of findings) {
-      const page = await findingPage(siteAt(1), { finding, campaign, nights }, location);
+      const page = await findingPage(siteAt(3), { finding, campaign, nights }, location);
       writeAtomically(join(path, FINDING_PAGES, `${finding.id}.html`), page);
     }
-    writeAtomically(join(path, CAMPAIGN_PAGE), campaignPage(siteAt(0), campaign));
+    writeAtomically(join(path, CAMPAIGN_PAGE), campaignPage(siteAt(2), campaign));
+    writeAtomically(join(store.folder, CAMPAIGN_PAGE), campaignPage(siteAt(0), campaign));
     terminal.err(`report  ${join(path, CAMPAIGN_PAGE)}`);
   } catch (error) {
     terminal.err(terminal.paintErr.yellow(`no report of the campaign: ${(error as Error).message}`));

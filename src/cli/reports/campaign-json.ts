@@ -19,7 +19,7 @@ export function printCampaignJson(
   const campaign = { name, ...verdict, exitCode, runs: result.counts, findings: countsByStatus(report) };
   for (const { id, valid } of result.tests) {
     const test = tests.get(id)!;
-    const { kinds, blindSpots: spots, failedProbes, ...counts } = tally.tests.get(id)!;
+    const { kinds, blindSpots: spots, failedProbes, withoutFinalReads, ...counts } = tally.tests.get(id)!;
     const stoppedSeeds = stopped.all.filter((run) => run.testId === id).map(({ seed }) => seed);
     const { seed: _, ...spec } = publicSpec(test.resolved.spec);
     terminal.out(
@@ -28,6 +28,7 @@ export function printCampaignJson(
         asExpected: valid === true,
         ...counts,
         ...(failedProbes > 0 && { failedProbes }),
+        ...(withoutFinalReads > 0 && { withoutFinalReads }),
         kinds: Object.fromEntries(kinds),
         ...blindSpotFields([...spots.all, ...tally.coverage.blindSpotsOf(test.resolved.spec)]),
         guarantees: tally.coverage.guarantees.get(test.resolved.spec.system),

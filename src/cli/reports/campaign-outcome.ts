@@ -74,7 +74,17 @@ export function whyUnverified(state: CampaignState): string | undefined {
   const { size } = uncoveredTests(state);
   const mode = tally.specs.values().some(({ strict }) => strict) ? ' in strict mode' : '';
   if (size > 0) return `${counted(size, 'test')} ${size === 1 ? 'has' : 'have'} blind spots${mode}`;
-  return hasUndecidedTest(state) ? 'all runs of a test were unknown' : undefined;
+  if (hasUndecidedTest(state)) return 'all runs of a test were unknown';
+  // The tests of a general campaign share one system, and each may have had only a few runs.
+  const tests = [...tally.tests.values()];
+  if (record.isGeneral ? tests.every(isUnread) && tally.total.invalid > 0 : tests.some(isUnread))
+    return `no run${record.isGeneral ? '' : ' of a test'} reached its final reads, so lost data may have gone unnoticed`;
+  return undefined;
+}
+
+/** Whether no run of a test could show lost data. A known crash must not make such a test pass. */
+function isUnread({ runs, unknown, withoutFinalReads }: TestCounts): boolean {
+  return unknown + withoutFinalReads === runs;
 }
 
 /** The blind spots which show that a test did not verify what it declared. The faults of a drawn test are Momus's choice. */

@@ -94,7 +94,7 @@ function verdictOnFindings(state: CampaignState, noun: string, code: number): Ca
     return {
       valid: false,
       text: weaknesses,
-      advice: 'Documented weaknesses do not fail a campaign with --known.',
+      advice: 'Documented weaknesses fail a campaign only without --known.',
     };
   const them = count > 1 ? 'them' : 'it';
   if (code === EXIT.unknown)

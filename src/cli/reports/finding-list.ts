@@ -46,8 +46,11 @@ export function originOf({ fastest }: Finding): string {
 }
 
 /** Says how often a finding has occurred: `3 of 8 runs`. */
-export function frequencyOf({ count, isProbeOnly }: Finding, runs: number): string {
-  return isProbeOnly ? 'only in a failover probe' : `${count} of ${counted(runs, 'run')}`;
+export function frequencyOf({ count, isProbeOnly, fastest }: Finding, runs: number): string {
+  if (isProbeOnly) return 'only in a failover probe';
+  return count === 1 && fastest.isTrial && !fastest.isProbe
+    ? 'only in an extra run'
+    : `${count} of ${counted(runs, 'run')}`;
 }
 
 /** Whether a finding is a confirmed violation. */
@@ -222,7 +225,7 @@ export function findingList(report: FindingReport, style: Style): string {
   );
   const totals = [
     findingTotals(report),
-    ...(report.accept && findings.some((one) => isCertain(one) && isFailing(one, hasKnown))
+    ...(report.accept && findings.some((one) => isCertain(one) && one.status === 'new')
       ? [paint.dim(wrap(`To fail only on other findings: ${report.accept}`, width, '  '))]
       : []),
     ...(known.some(({ faultClass }) => faultClass)

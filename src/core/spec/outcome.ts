@@ -57,3 +57,8 @@ export interface Outcome {
   /** Statistics of the run: numbers of events, messages and so on. */
   readonly counts: Readonly<Record<string, number>>;
 }
+
+/** Whether a failure, such as a crash loop, ended a run before its final reads. Such a run cannot show lost data. */
+export function lacksFinalReads({ endedBy, spec }: Pick<Outcome, 'endedBy' | 'spec'>): boolean {
+  return endedBy !== undefined && !endedBy.hasFinalReads && !spec.failFast;
+}

@@ -16,7 +16,7 @@ export function pageFaults(history: History, nodes: Names, end: number): Fault[]
         text: describeFault(fault),
         ...(fault.damage && { damaged: describeDamagedFiles(fault.damage) }),
         nodes: span.node === undefined ? [] : [nodes.number(span.node)],
-        begin: span.begin,
+        begin: fault.begin,
         end: Math.min(fault.end ?? end, end),
         ...(fault.end === undefined && { isPermanent: true }),
       };

@@ -21,7 +21,12 @@ import type { Redaction } from '../../core/function-test/run/task.ts';
 import type { LedgerEvidence } from '../../core/ledger/ledger.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
 import { withDurabilityHints, withHints } from '../../core/spec/hints.ts';
-import type { LastOutput, Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
+import {
+  type LastOutput,
+  lacksFinalReads,
+  type Outcome,
+  type ProgramOutput,
+} from '../../core/spec/outcome.ts';
 import { beyondAssumptions, type ResolvedSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import { deposesLeaders, inStoredOrder, type TestSpec } from '../../core/spec/test-spec.ts';
@@ -195,7 +200,7 @@ function realOutcomeOf(
     ],
     hints,
   );
-  const isCutShort = endedBy !== undefined && !endedBy.hasFinalReads && !resolved.spec.failFast;
+  const isCutShort = lacksFinalReads({ endedBy, spec: resolved.spec });
   const verdicts = withStrictVerdict(
     withHints(withExcusedOutage(withClientProblems(allVerdicts), history), isCutShort ? [CUT_SHORT] : []).map(
       (verdict) =>

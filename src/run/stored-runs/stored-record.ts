@@ -2,6 +2,7 @@ import { countOperationsAndFaults } from '../../core/controller/activity.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
+import { explainedBy } from '../../report/trail/followed-write.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import type { Store } from '../../store/store.ts';
 
@@ -10,7 +11,7 @@ const INTERRUPTED_REASON = 'the run was cut short, so nothing was checked';
 /**
  * Builds a `RunRecord`, the summary that reports display, from the files of a stored test run. It does not load the
  * system under test. `idOrPath` identifies the run, and `momusCommand` is how the user invokes Momus, such as `npx
- * momus`. `select` may leave out anomalies. Throws a `UsageError` if the run does not exist or cannot be read.
+ * momus`. `select` may leave out anomalies, and with them their trail. Throws a `UsageError` if the run does not exist or cannot be read.
  */
 export async function storedRecord(
   store: Store,
@@ -39,8 +40,13 @@ export async function storedRecord(
     reason,
     why,
   };
-  return recordOf(fields, summarizeVerdicts(select({ spec: fields.spec, verdicts }), history), {
+  const selected = select({ spec: fields.spec, verdicts });
+  const hasTrail = explainedBy(location.trail, verdicts, history);
+  const isTrailShown =
+    selected === verdicts || selected.some(({ anomalies: [first] }) => first && hasTrail(first));
+  return recordOf(fields, summarizeVerdicts(selected, history), {
     momus: momusCommand,
     ...location,
+    ...(!isTrailShown && { trail: undefined }),
   });
 }

@@ -83,6 +83,8 @@ export interface RunSummary extends Evidence {
   readonly hasNewSites?: boolean | undefined;
   /** Set if the run ended its workload early, to stay within `Chunk.maxTime`. */
   readonly isShortened?: true | undefined;
+  /** Set if a failure ended the run before its final reads. */
+  readonly lacksFinalReads?: true | undefined;
   /** Set if the run is a trial of a reduction, and so does not count as a run of the campaign. */
   readonly isTrial?: true | undefined;
   /** Set if that trial has measured the failover time. */

@@ -1,3 +1,6 @@
+import { join } from 'node:path';
+import { CAMPAIGN_PAGE } from '../../store/campaign-folder.ts';
+import { isFile } from '../../store/plain-file.ts';
 import type { Store } from '../../store/store.ts';
 import { factsIn, type Occurrence } from './campaign-state.ts';
 import { WatchedCampaign } from './watched-campaign.ts';
@@ -8,6 +11,8 @@ export interface Night {
   /** In ms since 1970. */
   readonly startedAt: number;
   readonly findings: readonly Occurrence[];
+  /** Whether its page is on disk. */
+  readonly hasPage: boolean;
 }
 
 /** Lists the readable campaigns of a store, the latest first. `watch` may return a campaign that was polled before. */
@@ -21,7 +26,14 @@ export function nightsIn(
       const record = campaign.folder.record();
       if (record === undefined) return [];
       const findings = factsIn(record).findings ?? campaign.poll().tally.findings.all;
-      return [{ name, startedAt: campaign.startedAt(record), findings }];
+      return [
+        {
+          name,
+          startedAt: campaign.startedAt(record),
+          findings,
+          hasPage: isFile(join(campaign.folder.path, CAMPAIGN_PAGE)),
+        },
+      ];
     } catch {
       return [];
     }

@@ -3,6 +3,7 @@ import type { Verdict } from '../../../checkers/checker.ts';
 import { commandUseIn } from '../../../checkers/compared-requests/compared-requests.ts';
 import { reasonCodeOf } from '../../../checkers/compose.ts';
 import { evidenceOf, withDeferredGaps } from '../../core/spec/blind-spots.ts';
+import { lacksFinalReads } from '../../core/spec/outcome.ts';
 import { faultCountsIn } from '../../run/perform/fault-counts.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
@@ -85,6 +86,7 @@ function judgedReport(
     ...evidence,
     ...(trials && { trials }),
     ...(isUnconfirmed(outcome) && { isUnconfirmed: true }),
+    ...(lacksFinalReads(outcome) && { lacksFinalReads: true }),
     ...(struck && { struck }),
     ...(isShortened && { isShortened }),
     ...(commands && { commands }),

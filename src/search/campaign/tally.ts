@@ -31,6 +31,8 @@ export interface Counts {
 
 /** The counts of one test, with the number of runs for each kind of failure. */
 export interface TestCounts extends Counts {
+  /** The invalid runs that ended before their final reads. */
+  withoutFinalReads: number;
   readonly kinds: Map<string, number>;
   readonly blindSpots: BlindSpots<RunSummary>;
 }
@@ -78,7 +80,12 @@ export class Tally {
     this.findings = new Findings(known);
     this.avoidance = new Avoidance(this.findings);
     for (const id of specs.keys())
-      this.tests.set(id, { ...noCounts(), kinds: new Map(), blindSpots: new BlindSpots() });
+      this.tests.set(id, {
+        ...noCounts(),
+        withoutFinalReads: 0,
+        kinds: new Map(),
+        blindSpots: new BlindSpots(),
+      });
   }
 
   /** Violations and crashes. */
@@ -103,6 +110,7 @@ export class Tally {
     const test = this.tests.get(line.testId)!;
     count(test, line);
     countKinds(test, line);
+    if (line.lacksFinalReads && line.valid === false) test.withoutFinalReads++;
     this.native.add(line);
     this.draws.add(line);
     this.novelty.add(line);

@@ -206,6 +206,19 @@ test('a campaign whose runs all end in a known crash before their first operatio
   });
 });
 
+test('a campaign whose runs all end in a known crash before their final reads has no verdict', async () => {
+  const { system } = fileStore();
+  const crash = { valid: false, kinds: ['crashed'], lacksFinalReads: true } as const;
+  const { findings } = await campaignOn(system, { runs: 2, result: () => crash });
+  const known = findings.map(({ id, subject, traits }) => ({ id, subject, reason: 'reported', ...traits }));
+  expect(await campaignOn(system, { runs: 2, result: () => crash, known })).toMatchObject({
+    exitCode: 2,
+    verdict: expect.stringMatching(/^\? no verdict, because no run reached its final reads/),
+  });
+  const result = ({ spec }: Chunk) => (spec.nemeses[0]!.name === 'churn' ? {} : crash);
+  expect(await campaignOn(system, { runs: 2, result, known })).toMatchObject({ exitCode: 0 });
+});
+
 test('a campaign whose servers never start gives up, and blames neither its budget nor the system', async () => {
   const result = () =>
     ({ valid: 'crashed', kinds: ['no such program'], operations: 0, struck: undefined }) as const;

@@ -1,6 +1,7 @@
 // Groups the failures of `momus test` into findings, with the IDs that a campaign of the same tests gives them.
 
 import { printable } from '../../../../histories/text/printable.ts';
+import { lacksFinalReads } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
@@ -38,6 +39,8 @@ export class TestFindings {
   private readonly results = new Map<RunSummary, RunResult>();
   /** Whether the servers of some test never performed an operation, because they crashed while they booted. */
   private hasUnstarted = false;
+  /** Whether failures ended all runs of some test before their final reads. */
+  private hasUnread = false;
 
   constructor(known: readonly KnownFinding[] | undefined) {
     this.hasKnown = known !== undefined;
@@ -60,6 +63,8 @@ export class TestFindings {
     this.hasUnstarted ||= resolved.kind === 'system' && results.length > 0 && results.every(failsAtOnce);
     const verdicts = withFurther(results).flatMap((one) => (one.state === 'judged' ? one.outcome.valid : []));
     this.hasUndecidedTest ||= verdicts.length > 0 && verdicts.every((valid) => valid === 'unknown');
+    this.hasUnread ||=
+      results.length > 0 && results.every((one) => one.state === 'judged' && lacksFinalReads(one.outcome));
     for (const [trial, result] of withFurther(results).entries()) {
       if (result.state !== 'judged' || result.outcome.valid === true) continue;
       const { outcome, run } = result;
@@ -99,7 +104,8 @@ export class TestFindings {
     );
     if (failing.some(isCertain)) return EXIT.invalid;
     const others = worstExitCode(results.filter((result) => !this.causes.has(result)));
-    return others === EXIT.valid && (failing.length > 0 || this.hasUnstarted || this.hasUndecidedTest)
+    return others === EXIT.valid &&
+      (failing.length > 0 || this.hasUnstarted || this.hasUnread || this.hasUndecidedTest)
       ? EXIT.unknown
       : others;
   }
@@ -132,6 +138,9 @@ export class TestFindings {
       ),
       ...(this.hasUnstarted
         ? [paint.yellow('? nothing was tested: every run failed before its first operation')]
+        : []),
+      ...(this.hasUnread && !this.hasUnstarted
+        ? [paint.yellow('? lost data may have gone unnoticed: no run of a test reached its final reads')]
         : []),
       ...(this.hasUndecidedTest
         ? [paint.yellow('? nothing was verified: every run of a test was unknown')]

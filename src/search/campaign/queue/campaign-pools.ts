@@ -23,6 +23,11 @@ export class CampaignPools {
     this.threads = newPool().threads;
   }
 
+  /** Whether there is no pool, and so no thread. */
+  get isEmpty(): boolean {
+    return this.bySender.size === 0;
+  }
+
   /** Performs a job with the driver of its campaign. */
   async use<T>(sender: string, job: (driver: Driver) => Promise<T>): Promise<T> {
     const own = this.bySender.getOrInsertComputed(sender, () => ({

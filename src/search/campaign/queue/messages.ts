@@ -135,6 +135,7 @@ const lineSchema = z.object({
   struck: z.record(text, amount).optional(),
   commands: z.record(text, z.boolean()).optional(),
   trials: amount.optional(),
+  lacksFinalReads: z.literal(true).optional(),
   isUnconfirmed: z.literal(true).optional(),
   /** Marks a further finding of the preceding search. */
   isTrial: z.literal(true).optional(),

@@ -39,8 +39,8 @@ beforeAll(async () => {
   };
   const faults = 'nemeses: ["kill:interval=600ms,duration=100ms"]\n';
   await campaign('monday', `${faults}seeds: [1]\nstop: { time: 1ms }\n`, momus);
-  lastNight = await campaign('tuesday', `${faults}seeds: [2]\n`);
   idle = await campaign('idle', 'nemeses: ["kill:interval=600s"]\nseeds: [1]\n');
+  lastNight = await campaign('tuesday', `${faults}seeds: [2]\n`);
   // CI offers a copy of the store for download.
   artifact = temporary('artifact');
   cpSync(store, artifact, { recursive: true });
@@ -69,8 +69,7 @@ test.for([
   async ([how, width], context) => {
     const page = await browserFor(context).newPage({ viewport: { width, height: 800 } });
     const problems = problemsOf(page);
-    if (how === 'from disk')
-      await page.goto(pathToFileURL(join(artifact, 'campaigns/tuesday/report.html')).href);
+    if (how === 'from disk') await page.goto(pathToFileURL(join(artifact, 'report.html')).href);
     else {
       await page.goto(served.url);
       expect(await page.getByRole('row', { name: 'tuesday' }).innerText()).toMatch(/✗[\s\S]*1 finding/);
