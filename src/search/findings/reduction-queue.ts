@@ -15,6 +15,9 @@ const SHARE = { usual: 0.15, urgent: 0.35 };
 /** Even a short campaign may spend this long on reductions, in ms. */
 const MIN_TIME = { usual: 20_000, urgent: 45_000 };
 
+/** The longest time into a campaign for which the reduction of an outage waits, in ms. */
+const MAX_OUTAGE_DELAY = 300_000;
+
 /** After its last run, a campaign may make this many trials per run, and these further trials. */
 const FINAL_TRIALS = { perRun: 1 / 3, simulated: 400, traced: 60 };
 
@@ -128,10 +131,21 @@ export class ReductionQueue {
 
   /** Whether reductions have used their share of the whole campaign. A failure that may be known would fail the job, so it has no limit. */
   isOutOfTime(cause: Cause): boolean {
-    if (this.findings.known.accepted(cause).length > 0 || cause.documented) return false;
+    if (this.mayBeKnown(cause)) return false;
     const { limit, elapsed } = this.budget;
     // Each trial of an outage waits out the recovery bound, so a larger share would seldom finish its reduction either.
     return this.exceeds(dependsOnFaults(cause) && isWrongData(cause) ? 'urgent' : 'usual', limit / elapsed());
+  }
+
+  /** A new outage waits for the second half of a time limit, so that its costly reduction does not delay the search for wrong data. */
+  private isEarlyFor(cause: Cause): boolean {
+    const { limit, elapsed } = this.budget;
+    if (!dependsOnFaults(cause) || isWrongData(cause) || this.mayBeKnown(cause)) return false;
+    return Number.isFinite(limit) && elapsed() < Math.min(limit / 2, MAX_OUTAGE_DELAY);
+  }
+
+  private mayBeKnown(cause: Cause): boolean {
+    return this.findings.known.accepted(cause).length > 0 || cause.documented !== undefined;
   }
 
   /** Whether reductions have taken more than their share of this multiple of the time so far. */
@@ -165,7 +179,7 @@ export class ReductionQueue {
 
   /**
    * Losses come first, because they explain other symptoms, and then the runs with the mildest faults, whose classes are the easiest to
-   * find. While one failure gets its class, others that it may explain wait. With `keepsShares`, so do those whose share is used up.
+   * find. While one failure gets its class, others that it may explain wait. With `keepsShares`, so do those that may not use time now.
    */
   private next(keepsShares: boolean): Waiting | undefined {
     const isBlocked = ({ cause }: Waiting) =>
@@ -180,7 +194,12 @@ export class ReductionQueue {
       const { cause, line } = waiting;
       const need = this.needOf(cause);
       if (need === undefined) this.waiting.delete(this.findings.caseOf(cause));
-      if (need === undefined || isBlocked(waiting) || (keepsShares && this.isOutOfTime(cause))) return [];
+      if (
+        need === undefined ||
+        isBlocked(waiting) ||
+        (keepsShares && (this.isOutOfTime(cause) || this.isEarlyFor(cause)))
+      )
+        return [];
       const faults = effectiveFaults(cause);
       const judged = this.findings.reductionsOf(cause).reduce((sum, { repeats = 1 }) => sum + repeats, 0);
       const danger = broadKey(cause.symptom) === LOSS ? 0 : isWrongData(cause) ? 1 : 2;

@@ -38,11 +38,11 @@ const resolved = resolveSpec(
 );
 
 /** A queue in the sixth minute of a ten-minute campaign. */
-function queueOf(findings: Findings) {
+function queueOf(findings: Findings, elapsed = 5 * MINUTE) {
   return new ReductionQueue(findings, {
     limit: 10 * MINUTE,
-    elapsed: () => 5 * MINUTE,
-    runTime: () => 5 * MINUTE,
+    elapsed: () => elapsed,
+    runTime: () => elapsed,
   });
 }
 
@@ -67,6 +67,14 @@ test('failures of different symptoms are judged at once: losses first, and among
   offer(queue, 'lost data', 'lost', ['kill'], 2);
   offer(queue, 'lost data', 'lost', ['pause'], 9);
   expect(takeAll(queue)).toEqual(['lost pause', 'never-recovered ', 'crashed ']);
+});
+
+test('an outage waits for the second half of the time limit, and wrong data does not', () => {
+  const queue = queueOf(new Findings(), MINUTE);
+  offer(queue, 'outage', 'never-recovered');
+  offer(queue, 'lost data', 'lost');
+  expect(takeAll(queue)).toEqual(['lost ']);
+  expect(takeAll(queue, 'after the runs')).toEqual(['never-recovered ']);
 });
 
 test('an outage gets a smaller share than wrong data, and does not hold up a failure that may be known', () => {
