@@ -20,6 +20,9 @@ const PROGRESS_FILE = 'progress.txt';
 export const CAMPAIGN_PAGE = 'report.html';
 export const FINDING_PAGES = 'findings';
 
+/** The page of the latest campaign, at the top of the store. That directory may be the user's, so the name is not a common one. */
+export const LATEST_PAGE = 'latest-campaign.html';
+
 /** The content of `campaign.json`, for a running or finished campaign. */
 export interface CampaignRecord {
   readonly name: string;
@@ -147,7 +150,7 @@ export class CampaignFolder {
   removePages(): void {
     withStoreErrors(this.store, () => {
       for (const name of [CAMPAIGN_PAGE, FINDING_PAGES]) removeTree(join(this.path, name));
-      removeTree(join(this.store, CAMPAIGN_PAGE));
+      removeFile(join(this.store, LATEST_PAGE));
     });
   }
 

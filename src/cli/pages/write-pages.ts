@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import { nightsIn } from '../../search/campaign/nights.ts';
 import { writeAtomically } from '../../store/atomic-write.ts';
-import { CAMPAIGN_PAGE, CampaignFolder, FINDING_PAGES } from '../../store/campaign-folder.ts';
+import { CAMPAIGN_PAGE, CampaignFolder, FINDING_PAGES, LATEST_PAGE } from '../../store/campaign-folder.ts';
 import { makeFolders } from '../../store/make-folders.ts';
 import type { Store } from '../../store/store.ts';
 import { resultOf } from '../reports/campaign-result.ts';
@@ -35,7 +35,7 @@ export async function writeCampaignPages(
       writeAtomically(join(path, FINDING_PAGES, `${finding.id}.html`), page);
     }
     writeAtomically(join(path, CAMPAIGN_PAGE), campaignPage(siteAt(2), campaign));
-    writeAtomically(join(store.folder, CAMPAIGN_PAGE), campaignPage(siteAt(0), campaign));
+    writeAtomically(join(store.folder, LATEST_PAGE), campaignPage(siteAt(0), campaign));
     terminal.err(`report  ${join(path, CAMPAIGN_PAGE)}`);
   } catch (error) {
     terminal.err(terminal.paintErr.yellow(`no report of the campaign: ${(error as Error).message}`));

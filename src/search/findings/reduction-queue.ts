@@ -137,7 +137,7 @@ export class ReductionQueue {
     return this.exceeds(dependsOnFaults(cause) && isWrongData(cause) ? 'urgent' : 'usual', limit / elapsed());
   }
 
-  /** A new outage waits for the second half of a time limit, so that its costly reduction does not delay the search for wrong data. */
+  /** With a time limit, a new outage waits for a while, so that its costly reduction does not delay the search for wrong data. */
   private isEarlyFor(cause: Cause): boolean {
     const { limit, elapsed } = this.budget;
     if (!dependsOnFaults(cause) || isWrongData(cause) || this.mayBeKnown(cause)) return false;
