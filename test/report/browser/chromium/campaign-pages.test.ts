@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { type Served, serveStore } from '../../../../src/cli/serve/serve-store.ts';
 import { Store } from '../../../../src/store/store.ts';
 import { compiled } from '../../../cli/compiled.ts';
+import { keepThreads } from '../../../cli/keep-threads.ts';
 import { type Answer, momus, momusWithPages } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { keepProjects } from '../../../worlds/node/project.ts';
@@ -17,6 +18,7 @@ import { problemsOf, sharedBrowser } from './chromium.ts';
 const temporary = temporaryFolder();
 const browserFor = sharedBrowser();
 keepProjects();
+keepThreads();
 
 /** The server logs each write, and keeps it only in memory. */
 const ON_WRITE = "fs.ftruncateSync(file); console.log('buffered ' + value + ' <b>without</b> a sync')";
@@ -37,8 +39,9 @@ beforeAll(async () => {
     );
     return run('campaign', file, '--store', store, '--threads', '1', '--junit', temporary(`${name}.xml`));
   };
-  const faults = 'nemeses: ["kill:interval=600ms,duration=100ms"]\n';
-  await campaign('monday', `${faults}seeds: [1]\nstop: { time: 1ms }\n`, momus);
+  // The time limit permits the first run, and no reduction.
+  const faults = 'nemeses: ["kill:interval=600ms,duration=100ms"]\nstop: { time: 1ms }\n';
+  await campaign('monday', `${faults}seeds: [1]\n`, momus);
   idle = await campaign('idle', 'nemeses: ["kill:interval=600s"]\nseeds: [1]\n');
   lastNight = await campaign('tuesday', `${faults}seeds: [2]\n`);
   // CI offers a copy of the store for download.
@@ -50,14 +53,7 @@ beforeAll(async () => {
 afterAll(() => served.close());
 
 const scrollsSideways = (page: Page) => page.evaluate('document.documentElement.scrollWidth > innerWidth');
-const verdictIn = ({ out }: Answer) =>
-  /^[✓✗?] [^.\n]+/.exec(
-    out
-      .slice(out.search(/^\d+ runs?: /m))
-      .split('\n')
-      .slice(2)
-      .join('\n'),
-  )![0];
+const verdictIn = ({ out }: Answer) => out.match(/^[✓✗?] [^.\n]+/gm)!.at(-1);
 
 test.for([
   ['from disk', 1366],
@@ -69,7 +65,7 @@ test.for([
   async ([how, width], context) => {
     const page = await browserFor(context).newPage({ viewport: { width, height: 800 } });
     const problems = problemsOf(page);
-    if (how === 'from disk') await page.goto(pathToFileURL(join(artifact, 'report.html')).href);
+    if (how === 'from disk') await page.goto(pathToFileURL(join(artifact, 'latest-campaign.html')).href);
     else {
       await page.goto(served.url);
       expect(await page.getByRole('row', { name: 'tuesday' }).innerText()).toMatch(/✗[\s\S]*1 finding/);
@@ -83,7 +79,7 @@ test.for([
     const [, id] = /^ {2}(\w{8}) {2}/m.exec(lastNight.out)!;
     await page.locator('.finding', { hasText: id! }).getByRole('link').click();
     const finding = await page.locator('main').innerText();
-    expect(finding).toMatch(new RegExp(`New finding ${id}[\\s\\S]*needs\\s+kill[\\s\\S]*process/kill`));
+    expect(finding).toMatch(new RegExp(`New finding ${id}[\\s\\S]*after\\s+kill[\\s\\S]*process/kill`));
     expect(finding).toMatch(new RegExp(`momus replay [\\s\\S]*momus save [\\s\\S]*momus accept ${id}`));
     expect(finding).toMatch(/Campaigns with this finding[\s\S]*tuesday[\s\S]*monday/);
     expect(await scrollsSideways(page)).toBe(false);
@@ -113,10 +109,10 @@ test('a campaign that verified nothing has no tick in any format', async (contex
   }
 });
 
-test('the page of a run names its finding and what that needs', async (context) => {
+test('the page of a run names its finding and the faults before it', async (context) => {
   const page = await browserFor(context).newPage();
   await page.goto(`${served.url}runs/system-2`);
-  expect(await page.locator('.summary').innerText()).toMatch(/finding\s+\w{8} .*, new\s+needs\s+kill/);
+  expect(await page.locator('.summary').innerText()).toMatch(/finding\s+\w{8} .*, new\s+after\s+kill/);
 });
 
 test('a running campaign shows its progress, and a killed campaign is interrupted', async (context) => {
