@@ -4,10 +4,15 @@ import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { checkersFor } from './guarantees/checkers-for.ts';
 import { readEverywhere } from './shared/final-reads.ts';
+import { readShare } from './shared/read-share.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
-  reads: { type: 'probability', default: 0.1, about: 'share of reads among the operations' },
+  reads: {
+    type: 'probability',
+    default: 0.1,
+    about: 'share of reads among the operations; it falls once the set has 1,000 elements',
+  },
   latencies: {
     type: 'boolean',
     default: false,
@@ -27,7 +32,7 @@ export const set: Workload = {
     const readable = functions.includes('read');
     let added = 0;
     return operations(({ random, wanted }) =>
-      readable && (wanted ? wanted === 'read' && reads > 0 : random.chance(reads))
+      readable && (wanted ? wanted === 'read' && reads > 0 : random.chance(readShare(reads, added)))
         ? { f: 'read', value: null }
         : { f: 'add', value: ++added },
     );

@@ -36,3 +36,14 @@ test('the checkers are those of what the system promises', () => {
   expect(names(['linearizable'])).toEqual(['set-full', 'stats']);
   expect(names(['eventual'])).toEqual(['convergence (safety)', 'convergence', 'stats']);
 });
+
+test('the reads of a run that is ten times as long return about ten times as many elements', () => {
+  const elementsRead = (operations: number) => {
+    let [size, sum] = [0, 0];
+    for (const { type, f } of simulateGenerator(onClients(limit(operations, set.generator(optionsFor(set))))))
+      if (type === 'invoke' && f === 'add') size++;
+      else if (type === 'invoke') sum += size;
+    return sum;
+  };
+  expect(elementsRead(50_000) / elementsRead(5_000)).toBeLessThan(15);
+});

@@ -3,6 +3,7 @@ import { replicatedSet as addWins } from '../../checkers/replicated/set.ts';
 import { operations } from '../../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import { readEverywhere } from '../shared/final-reads.ts';
+import { readShare } from '../shared/read-share.ts';
 import type { Workload } from '../shared/workload.ts';
 import { READS, STRONG_EVENTUAL, strongEventualCheckers } from './replicated.ts';
 
@@ -35,7 +36,7 @@ export const replicatedSet: Workload = {
     const { reads, removes, elements } = parameters as ParameterValues<typeof PARAMETERS>;
     let added = 0;
     return operations(({ random }) => {
-      if (random.chance(reads)) return { f: 'read', value: null };
+      if (random.chance(readShare(reads, added))) return { f: 'read', value: null };
       if (!functions.includes('remove')) return { f: 'add', value: ++added };
       return { f: random.chance(removes) ? 'remove' : 'add', value: random.between(1, elements) };
     });
