@@ -1,12 +1,7 @@
 import { join } from 'node:path';
 import * as z from 'zod';
-import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
-import { UsageError } from '../core/errors/usage-error.ts';
 import type { SiteOrigin } from '../core/world/sites.ts';
-import { writeAtomically } from './atomic-write.ts';
-import { makeFolders } from './make-folders.ts';
-import { textIn } from './plain-file.ts';
-import { withStoreErrors } from './store-error.ts';
+import { LearnedFile } from './learned-file.ts';
 
 /** A fault site's statistics, which persist across campaigns. */
 export interface StoredSite {
@@ -28,42 +23,27 @@ const schema = z.object({
   ),
 });
 
-/** The table of one system's fault sites on disk: `sites/NAME.json` in the store. */
+/** The table of one system's fault sites on disk: `learned/sites/NAME.json` in the store. */
 export class SiteFile {
-  readonly path: string;
-  private readonly store: string;
+  private readonly file: LearnedFile<{ readonly sites: Readonly<Record<string, StoredSite>> }>;
+  /** The path in releases up to 0.9.0. */
+  private readonly formerPath: string;
 
   constructor(store: string, name: string) {
-    this.store = store;
-    this.path = join(store, 'sites', `${name}.json`);
+    this.file = new LearnedFile(store, join('sites', name), schema);
+    this.formerPath = join(store, 'sites', `${name}.json`);
+  }
+
+  get path(): string {
+    return this.file.path;
   }
 
   /** The sites by name. Throws a `UsageError` if the file is damaged or from a newer release. */
   read(): Readonly<Record<string, StoredSite>> {
-    const text = textIn(this.path);
-    if (text === undefined) return {};
-    const data = parseJson(text);
-    const sites = schema.safeParse(data).data?.sites;
-    const problem =
-      newerVersionError('campaign', data) ??
-      (sites === undefined ? 'it is not a table of fault sites' : undefined);
-    if (problem !== undefined)
-      throw new UsageError(`${this.path}: ${problem}; delete it to start a new table`);
-    return sites!;
+    return (this.file.read() ?? this.file.read(this.formerPath))?.sites ?? {};
   }
 
   write(sites: Readonly<Record<string, StoredSite>>): void {
-    withStoreErrors(this.store, () => {
-      makeFolders(join(this.store, 'sites'));
-      writeAtomically(this.path, `${JSON.stringify({ ...versionOf('campaign'), sites }, null, 1)}\n`);
-    });
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text.replace(/^\uFEFF/, ''));
-  } catch {
-    return {};
+    this.file.write({ sites });
   }
 }

@@ -14,7 +14,7 @@ function campaignOf(version: string, ...parameters: string[]) {
   writeFileSync(join(prefix, 'bin', 'nats-server'), `#!/bin/sh\necho nats-server: v${version}\n`, {
     mode: 0o755,
   });
-  const flags = { workload: ['set'], param: [`version=${prefix}`, ...parameters] };
+  const flags = { workload: ['set'], store: prefix, param: [`version=${prefix}`, ...parameters] };
   return readGeneralCampaign('nats', flags as unknown as CampaignFlags);
 }
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag gate
 // The files that campaigns of earlier releases keep for later campaigns.
-import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
@@ -58,11 +58,11 @@ describe.each(RELEASES.filter((release) => existsSync(join(STORES, release, 'kno
 
     test('the table of sites informs new runs, and keeps its trials when it is saved again', () => {
       const store = join(copyOf(release), 'store');
-      const read = (): Record<string, { trials: object }> =>
-        JSON.parse(readFileSync(join(store, 'sites/etcd.json'), 'utf8')).sites;
+      const read = (directory: string): Record<string, { trials: object }> =>
+        JSON.parse(readFileSync(join(store, directory, 'etcd.json'), 'utf8')).sites;
       const trialsIn = (sites: ReturnType<typeof read>) =>
         Object.entries(sites).map(([name, { trials }]) => [name, trials]);
-      const stored = read();
+      const stored = read('sites');
       const tried = Object.keys(stored).filter((name) => Object.keys(stored[name]!.trials).length > 0);
       expect(tried).not.toEqual([]);
 
@@ -74,9 +74,8 @@ describe.each(RELEASES.filter((release) => existsSync(join(STORES, release, 'kno
       const { triedSites } = tables.inform(spec);
       expect(tried.filter((name) => !/[1-9]/.test(triedSites![parseSite(name).id]!))).toEqual([]);
       tables.add(spec, []);
-      rmSync(join(store, 'sites/etcd.json'));
       tables.save();
-      expect(trialsIn(read())).toEqual(trialsIn(stored));
+      expect(trialsIn(read('learned/sites'))).toEqual(trialsIn(stored));
     });
   },
 );

@@ -223,7 +223,7 @@ async function runWithLiveView(run: CampaignRun, executor: Executor, terminal: T
 }
 
 function intro(
-  { campaign: { name, expect }, resumed, otherBuild, tests: byId }: CampaignRun,
+  { campaign: { name, expect }, resumed, otherBuild, series, tests: byId }: CampaignRun,
   { where }: Executor,
 ): string {
   const tests = [...byId.values()];
@@ -233,6 +233,10 @@ function intro(
       : `seeds ${formatSeeds(tests[0]!.seeds)}`;
   const exploredNote = tests.some(({ explored }) => explored) ? ', explored' : '';
   const lines = [`campaign ${name}: ${counted(tests.length, 'test')} on ${where}, ${scope}${exploredNote}`];
+  if (series?.earlier)
+    lines.push(
+      `continuing from ${counted(series.earlier.campaigns, 'earlier campaign')}, with ${counted(series.earlier.novelty.runs, 'run')}`,
+    );
   if (resumed > 0) lines.push(`resuming after ${counted(resumed, 'run')} (--fresh starts over)`);
   if (otherBuild !== undefined)
     lines.push(

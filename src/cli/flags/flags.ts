@@ -38,7 +38,7 @@ export const FINDING_REPORTS = {
 
 export const CAMPAIGN = {
   '--seeds <n>': 'without a file: runs per system and workload (default: 5; for a server, no limit)',
-  '--seed <n>': 'for a server: the first seed (default: 1)',
+  '--seed <n>': 'for a server: the first seed (default: 1, or the next after an earlier campaign)',
   '--budget <time>':
     'how long to run (default: stop.time of a campaign file; for a server 10m, or no limit with --seeds)',
   '--workload <name>': {

@@ -9,9 +9,10 @@ import { programsOf } from '../../run/judging/judge.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWithAll } from '../../run/user-files/registry-with.ts';
 import { versionsOf, whyUnsupported } from '../../run/worlds/upgrades.ts';
-import { generalCampaign } from '../../search/campaign/general/general-campaign.ts';
+import { generalCampaign, nameOf, seriesOf } from '../../search/campaign/general/general-campaign.ts';
 import { UPGRADES } from '../../search/campaign/general/scenarios.ts';
 import { deployed } from '../../search/campaign/general/subject.ts';
+import { readLearned } from '../../search/campaign/learned/learned.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { isOlder } from '../../worlds/local/npm-packages.ts';
 import { versionOf } from '../../worlds/local/programs/version.ts';
@@ -47,7 +48,7 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
   const defaultBudget = count === undefined ? DEFAULT_BUDGET : undefined;
   const named = [{ system }, ...(flags.workload ?? []).map((workload) => ({ system, workload }))];
   const parameters = parametersIn(flags.param ?? []);
-  const campaign = generalCampaign(await registryWithAll(named), {
+  const options = {
     system,
     parameters,
     workloads: flags.workload,
@@ -56,7 +57,12 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
     upgradeFrom: flags.upgradeFrom,
     seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
     time: flags.budget === undefined ? defaultBudget : parseDuration(flags.budget, '--budget'),
-  });
+  };
+  // By default, a campaign continues with the seeds after those of its predecessor.
+  const continues = flags.seed === undefined && count === undefined;
+  const next = continues ? readLearned(flags.store, seriesOf(options))?.nextSeed : undefined;
+  const seeds = next === undefined ? options.seeds : endless(next);
+  const campaign = generalCampaign(await registryWithAll(named), { ...options, seeds });
   const reasons = campaign.tests.map((test) => whyTooOld(test) ?? whyNoUpgrade(test, flags.upgradeFrom));
   const tests = campaign.tests.filter((_, i) => !reasons[i]);
   if (tests.length === 0) throw new UsageError(`${system}: ${reasons[0]}`);
@@ -64,7 +70,7 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
   const omitted = campaign.tests.flatMap((test, i) =>
     reasons[i] ? `${variantOf(test, parameters)}: ${reasons[i]}` : [],
   );
-  return { ...campaign, tests, omitted: [...new Set(omitted)] };
+  return { ...campaign, name: nameOf(options), tests, omitted: [...new Set(omitted)] };
 }
 
 /** Parses the value of `--nodes`. The result is sorted, since it names the campaign. */

@@ -6,7 +6,7 @@ import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import type { SiteCoverage } from '../../search/explore/site-tables.ts';
 import type { Finding } from '../../search/findings/finding.ts';
 import { detailLines } from '../reports/campaign-details.ts';
-import { type CampaignResult, runsByResult } from '../reports/campaign-result.ts';
+import { type CampaignResult, extraFailures, runsByResult } from '../reports/campaign-result.ts';
 import { MARKS } from '../reports/campaign-verdict.ts';
 import type { FaultTable } from '../reports/fault-table.ts';
 import { evidenceOf, findingName, findingTotals, frequencyOf, needsOf } from '../reports/finding-list.ts';
@@ -50,6 +50,7 @@ export function campaignPage(site: Site, campaign: ShownCampaign): string {
       `Known findings not seen in ${counted(report.runs, 'run')}`,
       table('', ['ID', 'finding'], unseen),
     ),
+    section('Leads', leads(result)),
     hasCoverage && [
       section('What was not verified', blindSpots(result)),
       section(
@@ -66,9 +67,7 @@ function summary({ state, result, startedAt, progress }: ShownCampaign): Markup 
   const { name, verdict, counts, exitCode, findings, work, earlyEnd, stopped } = result;
   const { record, facts, ending } = state;
   const runs = runsByResult(counts).map(([valid, text], i) => markup`${i > 0 && ', '}${mark(valid)} ${text}`);
-  const probes =
-    counts.failedProbes > 0 &&
-    markup`; ${mark(false)} ${counted(counts.failedProbes, 'failover probe')} failed`;
+  const extra = extraFailures(counts).map((text) => markup`; ${mark(false)} ${text}`);
   const outcome = verdict.valid === true ? 'passed' : `did not pass, exit code ${exitCode}`;
   const status = ending === undefined ? 'running' : facts.ending && outcome;
   return markup`<section class="summary">
@@ -77,7 +76,7 @@ function summary({ state, result, startedAt, progress }: ShownCampaign): Markup 
 ${verdict.advice !== '' && markup`<p class="advice">${verdict.advice}</p>`}
 ${ending === undefined && markup`<p role="status">${record.runs !== undefined && markup`<progress value="${counts.runs}" max="${record.runs}"></progress> `}${progress}</p>`}
 ${earlyEnd !== undefined && markup`<p class="doubt">${earlyEnd}</p>`}
-<p>${counted(counts.runs, 'run')}: ${runs}${probes}${findings.findings.length > 0 && markup`<br>${findingTotals(findings)}`}</p>
+<p>${counted(counts.runs, 'run')}: ${runs}${extra}${findings.findings.length > 0 && markup`<br>${findingTotals(findings)}`}</p>
 <div class="soft">${paragraphs([...work, ...(stopped === undefined ? [] : [stopped])])}</div></section>`;
 }
 
@@ -95,6 +94,19 @@ function findingEntry(
   return markup`<article class="finding" data-status="${status}">
 <h3>${link(links.finding(name, id), findingName(finding, MAX_NAME_LENGTH))}</h3>
 <p class="soft"><code>${id}</code> · ${frequencyOf(finding, runs)}</p>${paragraphs(lines.filter(Boolean))}</article>`;
+}
+
+function leads({ leads }: CampaignResult): Part {
+  const entries = leads.map(
+    ({ title, text, replay }) =>
+      markup`<h3>${title}</h3><p class="line">${text}</p><p class="line soft"><code>${replay}</code></p>`,
+  );
+  return (
+    entries.length > 0 && [
+      markup`<p class="soft">These rare errors occurred in passing runs. They do not affect the verdict.</p>`,
+      entries,
+    ]
+  );
 }
 
 /** Unlike the terminal, the page has room for all of them. */

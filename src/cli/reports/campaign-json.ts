@@ -15,11 +15,25 @@ export function printCampaignJson(
   result: CampaignResult,
   terminal: Terminal,
 ): void {
-  const { name, verdict, exitCode, findings: report } = result;
-  const campaign = { name, ...verdict, exitCode, runs: result.counts, findings: countsByStatus(report) };
+  const { name, verdict, exitCode, findings: report, leads } = result;
+  const campaign = {
+    name,
+    ...verdict,
+    exitCode,
+    runs: result.counts,
+    findings: countsByStatus(report),
+    ...(leads.length > 0 && { leads }),
+  };
   for (const { id, valid } of result.tests) {
     const test = tests.get(id)!;
-    const { kinds, blindSpots: spots, failedProbes, withoutFinalReads, ...counts } = tally.tests.get(id)!;
+    const {
+      kinds,
+      blindSpots: spots,
+      failedProbes,
+      recurrences,
+      withoutFinalReads,
+      ...counts
+    } = tally.tests.get(id)!;
     const stoppedSeeds = stopped.all.filter((run) => run.testId === id).map(({ seed }) => seed);
     const { seed: _, ...spec } = publicSpec(test.resolved.spec);
     terminal.out(
@@ -28,6 +42,7 @@ export function printCampaignJson(
         asExpected: valid === true,
         ...counts,
         ...(failedProbes > 0 && { failedProbes }),
+        ...(recurrences > 0 && { recurrences }),
         ...(withoutFinalReads > 0 && { withoutFinalReads }),
         kinds: Object.fromEntries(kinds),
         ...blindSpotFields([...spots.all, ...tally.coverage.blindSpotsOf(test.resolved.spec)]),
@@ -49,6 +64,7 @@ export function printCampaignJson(
           pairs: tally.draws.pairsIn(tally.plan),
           avoided: avoidedIn(tally),
           growth: tally.novelty.growth,
+          followUps: tally.draws.followUps,
         }),
         api: apiCoverageOf(tally, test.resolved.spec.system),
         campaign,

@@ -31,9 +31,9 @@ export function asExpected(
   return counts.runs > 0 && !hasFailure(counts);
 }
 
-/** Whether a run or a failover probe of a test has not passed. */
-export function hasFailure({ runs, valid, failedProbes }: TestCounts): boolean {
-  return valid < runs || failedProbes > 0;
+/** Whether a run, a failover probe or the replay of an earlier failure has not passed. */
+export function hasFailure({ runs, valid, failedProbes, recurrences }: TestCounts): boolean {
+  return valid < runs || failedProbes + recurrences > 0;
 }
 
 /**

@@ -28,6 +28,7 @@ const MAX_FAILURES = 8;
 const ROOM_FOR_SEED = 22;
 
 const PHASES: Readonly<Record<Phase, string>> = {
+  replaying: 'replaying earlier failures',
   measuring: 'measuring the failover time',
   survey: 'trying each fault once',
   searching: 'searching',
@@ -114,7 +115,7 @@ export function rateText(perSecond: number): string {
 
 /** Formats the failure counts: `3 failures, 2 findings`, or `3 failures, 2 findings, 1 new`. */
 export function failuresText({ total, findings: { all } }: Pick<Tally, 'total' | 'findings'>): string {
-  const failed = total.runs - total.valid + total.failedProbes;
+  const failed = total.runs - total.valid + total.failedProbes + total.recurrences;
   if (failed === 0) return 'no failure';
   const newCount = all.filter(({ status }) => status === 'new').length;
   return `${counted(failed, 'failure')}, ${counted(all.length, 'finding')}${newCount < all.length ? `, ${grouped(newCount)} new` : ''}`;

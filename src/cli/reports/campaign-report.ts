@@ -1,13 +1,16 @@
 import type { Validity } from '../../../checkers/checker.ts';
 import { counted } from '../../core/text/counts.ts';
-import { wrap } from '../../report/layout.ts';
+import { printable } from '../../core/text/in-quotes.ts';
+import { cut, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { formatBlindSpots } from './campaign-blind-spots.ts';
-import { type CampaignResult, runsByResult } from './campaign-result.ts';
+import { type CampaignResult, extraFailures, runsByResult } from './campaign-result.ts';
 import { MARKS } from './campaign-verdict.ts';
 import { formatFaultTable } from './fault-table.ts';
 import { findingList, findingTable } from './finding-list.ts';
 import { testTable } from './test-table.ts';
+
+const MAX_LEAD_LENGTH = 240;
 
 /** Formats a campaign's summary for a terminal: what it tested, what it did not, its findings, and its verdict. */
 export function campaignReport(result: CampaignResult, style: Style): string {
@@ -29,7 +32,7 @@ export function campaignReport(result: CampaignResult, style: Style): string {
     ...(expectsBugs ? [] : [wrap(verdictLine(result, style), width)]),
   ];
   const findings = (expectsBugs ? findingTable : findingList)(result.findings, style);
-  return [...(result.hasCoverage ? coverage : []), [findings], conclusion]
+  return [...(result.hasCoverage ? coverage : []), leadLines(result, style), [findings], conclusion]
     .map((lines) => lines.join('\n'))
     .filter((text) => text !== '')
     .join('\n\n');
@@ -41,8 +44,20 @@ function verdictLine({ verdict: { valid, text, advice } }: CampaignResult, style
 
 function runCounts({ counts }: CampaignResult, style: Style): string {
   const results = runsByResult(counts).map(([valid, text]) => marked(valid, text, style));
-  const probes = marked(false, `${counted(counts.failedProbes, 'failover probe')} failed`, style);
-  return `${counted(counts.runs, 'run')}: ${results.join(', ')}${counts.failedProbes > 0 ? `; ${probes}` : ''}`;
+  const extra = extraFailures(counts).map((text) => `; ${marked(false, text, style)}`);
+  return `${counted(counts.runs, 'run')}: ${results.join(', ')}${extra.join('')}`;
+}
+
+function leadLines({ leads }: CampaignResult, { paint, width }: Style): string[] {
+  if (leads.length === 0) return [];
+  return [
+    `${paint.bold('leads')} ${paint.dim('(rare errors in passing runs; they do not affect the verdict)')}`,
+    ...leads.flatMap(({ title, text, replay }) => [
+      `  ${title}`,
+      wrap(cut(printable(text), MAX_LEAD_LENGTH), width, '    '),
+      `    ${paint.dim('replay')}  ${replay}`,
+    ]),
+  ];
 }
 
 function marked(valid: Validity, text: string, { paint }: Style): string {

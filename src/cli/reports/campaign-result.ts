@@ -7,7 +7,7 @@ import { guaranteeLines } from '../../report/blind-spots.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { describeFaultCounts } from '../../run/perform/fault-counts.ts';
-import type { CampaignState, Ending } from '../../search/campaign/campaign-state.ts';
+import type { CampaignState, Ending, Lead } from '../../search/campaign/campaign-state.ts';
 import type { Counts } from '../../search/campaign/tally.ts';
 import type { SiteCoverage } from '../../search/explore/site-tables.ts';
 import type { Finding } from '../../search/findings/finding.ts';
@@ -42,6 +42,7 @@ export interface CampaignResult {
   readonly unverified: string | undefined;
   readonly counts: Counts;
   readonly findings: FindingReport;
+  readonly leads: readonly ShownLead[];
   readonly tests: readonly TestRow[];
   /** Only a general campaign has one. */
   readonly faults: FaultTable | undefined;
@@ -56,6 +57,13 @@ export interface CampaignResult {
   readonly earlyEnd: string | undefined;
   /** Names the runs that were stopped without a verdict, if there are any. */
   readonly stopped: string | undefined;
+}
+
+export interface ShownLead extends Lead {
+  /** Such as `server error in 2 of 140 runs`. */
+  readonly title: string;
+  /** The command that replays its run. */
+  readonly replay: string;
 }
 
 /** The store of a campaign, and the command that invokes Momus. Suggested commands need both. */
@@ -99,6 +107,11 @@ export function resultOf(state: CampaignState, location: Location): CampaignResu
     unverified: whyUnverified(state),
     counts,
     findings: findingReportOf(state, location),
+    leads: (facts.leads ?? []).map((lead) => ({
+      ...lead,
+      title: `${lead.source} error in ${lead.runs} of ${counted(facts.series?.runs ?? tally.novelty.runs, 'run')}`,
+      replay: commandForRun('replay', { momus: location.momus, run: lead.run, store: location.store.named }),
+    })),
     tests: testRows(state),
     faults: faultTableOf(tally),
     tested: isGeneral ? testedLines(state) : guaranteesOfFile(state),
@@ -126,6 +139,14 @@ export function runsByResult({
   return rows.flatMap(([mark, runs, name]) =>
     runs > 0 || mark === true ? [[mark, `${grouped(runs)} ${name}`] as const] : [],
   );
+}
+
+/** Counts the failures outside a campaign's runs, such as `1 failover probe failed`. */
+export function extraFailures({ failedProbes, recurrences }: Counts): string[] {
+  return [
+    ...(failedProbes > 0 ? [`${counted(failedProbes, 'failover probe')} failed`] : []),
+    ...(recurrences > 0 ? [`${counted(recurrences, 'earlier failure')} recurred`] : []),
+  ];
 }
 
 export function findingReportOf(
@@ -168,7 +189,7 @@ function guaranteesOfFile({ tally }: CampaignState): string[] {
 }
 
 /** Says what a general campaign has tested, apart from its fault table. */
-function testedLines({ record, facts: { failover }, tally }: CampaignState): string[] {
+function testedLines({ record, facts: { failover, series }, tally }: CampaignState): string[] {
   const runs = new Map<string, number>();
   for (const [id, { workload }] of tally.specs)
     runs.set(workload, (runs.get(workload) ?? 0) + tally.tests.get(id)!.runs);
@@ -194,6 +215,12 @@ function testedLines({ record, facts: { failover }, tally }: CampaignState): str
       'failover time': failover ? [`${failover / SECOND} s`] : [],
     }),
     line({ 'runs per workload': workloads }),
+    line({
+      'runs near rare behaviour': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
+      'with earlier campaigns': series
+        ? [`${counted(series.runs, 'run')} in ${series.campaigns} campaigns`]
+        : [],
+    }),
     line({ 'faults during recoveries': steps === undefined ? [] : [`at ${describeSteps(steps)}`] }),
     line({ 'guarantees checked': Object.keys(guarantees).filter((name) => guarantees[name]) }),
     line({ 'tested less, as possible triggers of a finding': [...avoided.slice(0, MAX_AVOIDED), ...more] }),

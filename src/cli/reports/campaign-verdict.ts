@@ -8,6 +8,7 @@ import { printable } from '../../core/text/in-quotes.ts';
 import { MILLISECOND, MINUTE } from '../../core/world/nanos.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import { describeGaps, faultGap } from '../../search/campaign/general/gaps.ts';
+import { faultNamed } from '../../search/campaign/general/planned-faults.ts';
 import { EXIT } from '../exit-codes.ts';
 import {
   asExpected,
@@ -57,7 +58,9 @@ export function verdictOf(state: CampaignState, momus: string): CampaignVerdict 
     const verdict = verdictOnFindings(state, noun, code);
     const besides = [
       reason && !record.isGeneral && !isUnfinished(state) && `Besides, ${reason}.`,
-      shortfall && `The campaign was also too short: ${shortfall}`,
+      shortfall
+        ? `The campaign was also too short: ${shortfall}`
+        : !isUnfinished(state) && !isBroken && adviceOnLength(state),
     ];
     return { ...verdict, advice: [verdict.advice, ...besides].filter(Boolean).join(' ') };
   }
@@ -118,14 +121,18 @@ function adviceOnLength(state: CampaignState): string {
   const { facts, tally } = state;
   // Releases up to 0.9.0 did not store whether the survey was finished.
   if (tally.plan === undefined || facts.extension === undefined) return '';
-  const { behaviours, recentRuns, recentlyNew, hasLevelledOff } = tally.novelty.growth;
+  const { series } = facts;
+  const { behaviours, recentRuns, recentlyNew, hasLevelledOff } = series?.growth ?? tally.novelty.growth;
+  const subject = series ? `The ${grouped(series.campaigns)} campaigns so far were` : 'The campaign was';
   const recent = `last ${counted(recentRuns, 'run')}`;
   const kinds = `${grouped(behaviours)} kinds of log messages, errors and crash sites`;
   const longer = `Run longer: ${budgetFlag(3 * timeOf(state))}`;
-  const rarest = tally.draws.rarestIn(tally.plan);
+  const rarest = series
+    ? series.rarest && { ...series.rarest, fault: faultNamed(series.rarest.fault) }
+    : tally.draws.rarestIn(tally.plan);
   if (hasLevelledOff && rarest !== undefined && rarest.runs < MIN_RUNS_PER_FAULT) {
     const [fault] = describeGaps([faultGap(rarest.fault)]);
-    return `The campaign was too short for rare bugs: only ${counted(rarest.runs, 'run')} tested ${printable(fault!)}. ${longer}`;
+    return `${subject} too short for rare bugs: only ${counted(rarest.runs, 'run')} tested ${printable(fault!)}. ${longer}`;
   }
   if (hasLevelledOff)
     return (
@@ -134,18 +141,18 @@ function adviceOnLength(state: CampaignState): string {
     );
   const evidence =
     recentlyNew === 0
-      ? ': it has not yet crashed the servers at each of their I/O calls'
+      ? ': the servers have not yet been crashed at each of their I/O calls'
       : recentlyNew < behaviours
         ? `: the ${recent} added ${grouped(recentlyNew)} of ${kinds}`
         : '';
-  return `The campaign was still reaching new behaviour${evidence}. ${longer}`;
+  return `${subject} still reaching new behaviour${evidence}. ${longer}`;
 }
 
 /** Says what a longer campaign would test, and how long that takes. Undefined if more time would close no gap. */
 function shortfallOf(state: CampaignState): string | undefined {
-  const { runsLeftInSurvey: left = 0, isOpenEnded } = state.facts;
+  const { runsLeftInSurvey: left = 0, isOpenEnded, series } = state.facts;
   const { runs, shortened } = state.tally.total;
-  const gaps = state.tally.coverage.gaps();
+  const gaps = state.tally.coverage.gaps().filter(({ name }) => !series?.closedGaps.includes(name));
   if (gaps.length === 0 || left === 0) return undefined;
   const [first, ...others] = describeGaps(gaps);
   const more =

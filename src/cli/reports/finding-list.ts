@@ -42,12 +42,14 @@ export function findingName({ subject, kinds, valid, fastest }: Finding, width: 
 
 /** Names the fastest run of a finding: `seed 22`. */
 export function originOf({ fastest }: Finding): string {
+  if (fastest.isRecurrence) return 'replay of an earlier failure';
   return fastest.isProbe ? 'failover probe' : `seed ${fastest.seed}`;
 }
 
 /** Says how often a finding has occurred: `3 of 8 runs`. */
 export function frequencyOf({ count, isProbeOnly, fastest }: Finding, runs: number): string {
   if (isProbeOnly) return 'only in a failover probe';
+  if (count === 1 && fastest.isRecurrence) return 'only in a replay';
   return count === 1 && fastest.isTrial && !fastest.isProbe
     ? 'only in an extra run'
     : `${count} of ${counted(runs, 'run')}`;
@@ -138,7 +140,9 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
       'seen',
       fastest.isProbe
         ? 'in an extra run that pauses nodes to measure the failover time'
-        : 'in an extra run: a trial of a search or of a reduction',
+        : fastest.isRecurrence
+          ? 'in an earlier campaign, and again in a replay'
+          : 'in an extra run: a trial of a search or of a reduction',
     ),
     ...fact(reference !== undefined, status === 'known' ? 'reason' : 'source', reference),
     ...pointersOf(finding),

@@ -1,3 +1,4 @@
+import { MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { encodeHistory } from '../../../histories/encode.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
@@ -20,6 +21,7 @@ import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
+import { exceeds } from './cost-limit.ts';
 import { Recorder } from './recorder.ts';
 import { ReturnedLogs } from './returned-logs.ts';
 import { ProgressMeter } from './run-progress.ts';
@@ -46,6 +48,14 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
   const began = performance.now();
   let logs: ReturnedLogs | undefined;
   let stall: Stall | undefined;
+  let watch: StopWatch | undefined;
+  const stoppedRun = (): RunResult => ({
+    state: 'stopped',
+    seed,
+    run: recorder.run,
+    ...(stall && { stall, logs: logs?.read() }),
+    ...(watch?.isTooCostly() && { excessiveCost: performance.now() - began, logs: logs?.read() }),
+  });
   const onStall = (current: Stall | null): void => {
     stall = current ?? undefined;
     Atomics.store(task.signs, STALLED, stall?.cpuTime ?? 0);
@@ -55,13 +65,13 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     let resolved = resolveSpec({ ...task.spec, seed }, registry);
     recorder.begin(resolved.spec);
     const meter = new ProgressMeter(task.meter);
-    const watch = watchStop(resolved, task, recorder, meter);
     // `keep: 'all'` stores the servers' logs, which a snapshot lacks, so it rules out snapshots.
     const snapshots =
       unconfirmed !== undefined || task.skipsSnapshots || keep === 'all'
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true, task.lastSeed ?? task.seeds.at(-1));
     const reportsEvents = resolved.kind === 'system' && (snapshots === undefined || snapshots === 'none');
+    watch = watchStop(resolved, task, recorder, meter, reportsEvents);
     meter.begin(resolved.spec.timeLimit, unconfirmed ? 'repeating' : reportsEvents ? 'starting' : 'running');
     const storesLogs = keep === 'failures' && !isMutant;
     const wantsLogs =
@@ -76,7 +86,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
       onStall,
       trialInputs: task.trialInputs,
     }).finally(watch.end);
-    if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
+    if (watch.stopped()) return stoppedRun();
     onStall(null);
     beginConcluding(task);
     if (meter.progress.phase !== 'repeating') meter.enter('checking');
@@ -123,7 +133,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
           }),
       sites: performed.sites,
       ...(performed.cpu && { cpu: performed.cpu }),
-      ...(wantsLogs && task.bringsLogs && { behaviours: behavioursOf(history, readLogs()) }),
+      ...(wantsLogs && task.bringsLogs && behavioursOf(history, readLogs())),
       ...(timeLimit !== undefined && { isShortened: true as const }),
       printed,
       crash,
@@ -147,8 +157,8 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
-    if (isAborted(task.signs) && !(error instanceof InvariantError))
-      return { state: 'stopped', seed, run: recorder.run, ...(stall && { stall, logs: logs?.read() }) };
+    if ((isAborted(task.signs) || watch?.isTooCostly()) && !(error instanceof InvariantError))
+      return stoppedRun();
     const message =
       describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
     recorder.fail(message);
@@ -191,11 +201,12 @@ async function judgeWatched(
   }
 }
 
-/** Listeners that record a run, and stop it when the pool sets the `STOP` flag. */
+/** Listeners that record a run, and stop it when the pool sets the `STOP` flag or it exceeds its `costLimit`. */
 interface StopWatch {
   readonly listeners: PerformListeners;
-  /** Whether the run was stopped by that flag. */
+  /** Whether the run was stopped at an event. */
   stopped(): boolean;
+  isTooCostly(): boolean;
   end(): void;
 }
 
@@ -207,17 +218,29 @@ function watchStop(
   task: RunTask,
   recorder: Recorder,
   meter: ProgressMeter,
+  reportsEvents: boolean,
 ): StopWatch {
-  const { signs } = task;
+  const { signs, costLimit } = task;
+  const began = performance.now();
   let stopped = false;
+  let isTooCostly = false;
+  // A run that reports no events may have reached the end of an outage.
+  let simulated = reportsEvents ? 0 : resolved.spec.timeLimit + MAX_OUTAGE;
+  const mustStop = (): boolean => {
+    // A concluding run may hold a failure, and the watchdog reports a stalled run as a hang.
+    const isExempt = Atomics.load(signs, CONCLUDING) !== 0 || Atomics.load(signs, STALLED) !== 0;
+    isTooCostly ||=
+      costLimit !== undefined && !isExempt && exceeds(costLimit, performance.now() - began, simulated);
+    return isTooCostly || isAborted(signs);
+  };
   const controller = new AbortController();
   // Also poll the flag, because a run may go a long time without an event.
   const timer = blocksThread(resolved)
     ? undefined
-    : setInterval(() => isAborted(signs) && controller.abort(), POLL_INTERVAL);
+    : setInterval(() => mustStop() && controller.abort(), POLL_INTERVAL);
   const heartbeat = (): 'stop' | undefined => {
     Atomics.add(signs, HEARTBEAT, 1);
-    stopped ||= isAborted(signs);
+    stopped ||= isTooCostly || isAborted(signs);
     return stopped ? 'stop' : undefined;
   };
   return {
@@ -229,6 +252,7 @@ function watchStop(
         if (stopped) return;
         recorder.append(op);
         meter.onEvent(op);
+        simulated = op.time;
         return heartbeat();
       },
       onRepetition() {
@@ -238,6 +262,7 @@ function watchStop(
       },
     },
     stopped: () => stopped,
+    isTooCostly: () => isTooCostly,
     end: () => clearInterval(timer),
   };
 }

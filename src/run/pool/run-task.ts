@@ -10,12 +10,14 @@ import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
+import type { SeenError } from '../judging/behaviours.ts';
 import type { RunCoverage } from '../judging/run-coverage.ts';
 import type { MutantFate } from '../mutants/fate.ts';
 import type { Survey } from '../mutants/survey.ts';
 import type { CpuProfile } from '../perform/cpu/cpu-profile.ts';
 import type { Blame } from '../perform/describe-error.ts';
 import type { PerformListeners } from '../perform/perform-test.ts';
+import type { CostLimit } from './cost-limit.ts';
 
 /**
  * Which runs are stored.
@@ -57,6 +59,8 @@ export interface SeedRuns {
   readonly maxTime?: number | undefined;
   /** The time by which such a run should be over, in ms since 1970. No run begins after it. */
   readonly deadline?: number | undefined;
+  /** The cost at which such a run is stopped without a verdict. */
+  readonly costLimit?: CostLimit | undefined;
 }
 
 /** The real time that a run which begins now may use, in ms. Undefined if there is no limit. */
@@ -140,6 +144,7 @@ export interface JudgedRun {
   readonly sites?: SiteVisits | undefined;
   /** With `bringsLogs`, the `behavioursOf` a run of servers. */
   readonly behaviours?: readonly number[] | undefined;
+  readonly errors?: readonly SeenError[] | undefined;
   /** For a run of traced servers, where its CPU time went. */
   readonly cpu?: CpuProfile | undefined;
   /** Set if the run ended its workload early because of `maxTime`. */
@@ -194,10 +199,12 @@ export function isBroken(result: RunResult): result is CrashedRun {
   return result.state === 'crashed' && isAssertionReport(result.error);
 }
 
-/** A run that the user or a time limit has stopped. */
+/** A run that the user, a time limit or its `costLimit` has stopped. */
 export interface StoppedRun {
   readonly state: 'stopped';
-  /** The servers' logs, if the run had stalled. */
+  /** Set if it has exceeded its `costLimit`: its real duration, in ms. */
+  readonly excessiveCost?: number | undefined;
+  /** The servers' logs, if the run had stalled or exceeded that limit. */
   readonly logs?: Logs | undefined;
   readonly seed: Seed;
   /** Set if it was computing without progress. */

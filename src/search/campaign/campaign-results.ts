@@ -25,12 +25,17 @@ import {
   type CampaignState,
   type Ending,
   factsIn,
+  type Lead,
   type VerdictOptions,
 } from './campaign-state.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from './chunk.ts';
 import { planOf } from './general/gaps.ts';
+import { Leads } from './general/leads.ts';
 import { UPGRADES } from './general/scenarios.ts';
 import { withUpgradeAdvice } from './general/upgrade-advice.ts';
+import { type EarlierFailure, EarlierFailures, reductionFor } from './learned/earlier-failures.ts';
+import { Series } from './learned/series.ts';
+import { RunCosts } from './run-costs.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
 import { StoppedRuns } from './stopped-runs.ts';
@@ -72,6 +77,11 @@ export class CampaignResults {
   readonly limit: number;
   protected readonly scheduler: Scheduler;
   protected readonly reductions: ReductionQueue;
+  protected readonly costs = new RunCosts();
+  protected readonly earlierFailures: EarlierFailures;
+  /** Only an open-ended general campaign has one. With a fixed set of runs, each run must depend on its seed alone. */
+  readonly series: Series | undefined;
+  private readonly leads: Leads;
   private readonly failedTrials: RunSummary[] = [];
   private readonly build: string;
   private readonly options: CampaignOptions;
@@ -82,6 +92,8 @@ export class CampaignResults {
   private readonly began = performance.now();
   /** The real time that earlier processes spent on the resumed runs, in ms. */
   private earlierElapsed = 0;
+  /** Whether the latest run was drawn for the survey. */
+  protected isSurveying = true;
 
   /** Opens the campaign in the store. Throws a `UsageError` when another process runs it. */
   constructor(
@@ -96,12 +108,18 @@ export class CampaignResults {
     this.campaign = campaign;
     this.store = store;
     this.tests = new Map(campaign.tests.map((test) => [testIdOf(test), test]));
+    this.series =
+      campaign.series !== undefined && this.isOpenEnded ? new Series(store.folder, campaign) : undefined;
+    const earlier = this.series?.earlier;
     this.tally = new Tally(
       new Map([...this.tests].map(([id, test]) => [id, test.resolved.spec])),
       this.isGeneral,
       known,
       this.isGeneral ? planOf(campaign) : undefined,
+      earlier,
     );
+    this.leads = new Leads(this.tally.novelty);
+    this.earlierFailures = new EarlierFailures(store, this.tally.findings, earlier?.failures ?? []);
     if (this.hasUpgrades) this.tally.expectUpgrades();
     this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
     this.reductions = new ReductionQueue(this.tally.findings, {
@@ -111,7 +129,11 @@ export class CampaignResults {
     });
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
-    this.scheduler = new Scheduler(this.tests, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
+    this.scheduler = new Scheduler(
+      this.tests,
+      (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec),
+      earlier?.costs,
+    );
     supplySecrets(campaign.tests.map(({ resolved }) => resolved.spec));
     this.build = buildIdWith(campaign.tests.map(({ resolved }) => resolved));
     this.folder = new CampaignFolder(store.folder, campaign.name);
@@ -226,15 +248,24 @@ export class CampaignResults {
     const scenarioRuns = new Map(draws.scenarioRuns);
     for (const { scenario } of active) scenarioRuns.set(scenario, (scenarioRuns.get(scenario) ?? 0) + 1);
     const held = active.flatMap(({ faults = [] }) => faults);
-    const pendingFaults = new Set(
-      draws.pendingIn(this.campaign.tests).filter((fault) => !held.includes(fault)),
-    );
+    const pending = draws.pendingIn(this.campaign.tests).filter((fault) => !held.includes(fault));
+    // The survey begins where earlier campaigns have left off.
+    const untried = pending.filter((fault) => !draws.surveyedEarlier.has(fault));
+    const pendingFaults = new Set(untried.length > 0 ? untried : pending);
+    // A follow-up would not test what the survey lacks.
+    const rareRuns = this.isSurveying ? [] : this.tally.rareRuns.weighted;
     const isSlow =
       this.tally.hasSlowStart ||
       this.campaign.tests.some(({ resolved }) => resolved.kind === 'system' && startsSlowly(resolved));
     // Each thread has its own snapshots.
     const bootOf = (boot: string) => Math.floor((draws.bootRuns.get(boot) ?? 0) / (RUNS_PER_BOOT * threads));
-    return { scenarioRuns, pendingFaults, avoided: avoided ?? avoidance.draw(), ...(isSlow && { bootOf }) };
+    return {
+      scenarioRuns,
+      pendingFaults,
+      rareRuns,
+      avoided: avoided ?? avoidance.draw(),
+      ...(isSlow && { bootOf }),
+    };
   }
 
   /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
@@ -257,6 +288,19 @@ export class CampaignResults {
     });
     this.persist(() => this.writeRecord());
     return findings;
+  }
+
+  /** Stores and counts the failing replay of an earlier failure. If it is the same run, its reduction still holds. Returns the new findings. */
+  protected storeRecurrence(failure: EarlierFailure, report: RunReport, chunk: Chunk): Finding[] {
+    const { findings } = this.tally;
+    const before = new Set(findings.all.map(({ id }) => id));
+    this.storeExtraFailures([{ ...report, line: { ...report.line, isRecurrence: true } }], chunk);
+    const original = this.failedTrials.at(-1)!;
+    const reduction = reductionFor(failure, original);
+    const cause = original.causes?.find(({ symptom }) => symptom === reduction?.cause?.symptom);
+    if (cause !== undefined && original.run !== undefined)
+      this.storeReduction({ ...reduction, of: findings.caseOf(cause), original, run: original.run });
+    return findings.all.filter(({ id }) => !before.has(id));
   }
 
   /** Failures that turned out to be known share a record for each case, so that the record does not grow with their number. */
@@ -301,6 +345,7 @@ export class CampaignResults {
       this.persist(() => report.sites && this.sites.add(chunk.spec, report.sites, at));
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
       findings.push(...this.count(lines.at(-1)!));
+      if (parts !== undefined) this.leads.add(report, chunk.spec);
       this.offer(lines.at(-1)!, report.whole);
       findings.push(...this.storeExtraFailures(report.further ?? [], chunk));
     }
@@ -376,6 +421,8 @@ export class CampaignResults {
   }
 
   private count({ seen: _, ...line }: RunSummary): Finding[] {
+    this.costs.add(line);
+    this.series?.add(line);
     return this.tally.add(line);
   }
 
@@ -390,7 +437,10 @@ export class CampaignResults {
 
   /** Records why the campaign has ended. Returns `store` instead if its results could not be stored. */
   protected end(ending: Ending): Ending {
-    const state = this.stateAt(ending);
+    const leads = this.persist(() => this.leads.select((spec) => this.store.keepSpec(spec)));
+    if (ending !== 'interrupted' && this.tally.total.operations > 0)
+      this.persist(() => this.series?.save(this.tally, this.scheduler, this.earlierFailures));
+    const state = this.stateAt(ending, leads);
     this.persist(() => this.folder.write(state.record));
     this.finalState = this.storeError === undefined ? state : { ...state, ending: 'store' };
     return this.finalState.ending!;
@@ -400,7 +450,7 @@ export class CampaignResults {
     this.folder.write(this.stateAt(undefined).record);
   }
 
-  private stateAt(ending: Ending | undefined): CampaignState {
+  private stateAt(ending: Ending | undefined, leads: readonly Lead[] = []): CampaignState {
     const { campaign, tests, tally, limit } = this;
     const elapsedMs = Math.round(this.elapsed);
     const facts: CampaignFacts = {
@@ -420,6 +470,8 @@ export class CampaignResults {
           ? this.scheduler.runsLeftInSurvey(tally.draws.pendingIn(campaign.tests))
           : 0,
         stopped: this.stopped.all,
+        ...(leads.length > 0 && { leads }),
+        series: this.series?.factsOf(tally),
         findings: tally.findings.all.map((finding) =>
           occurrenceOf(finding, tests.get(finding.fastest.testId)!),
         ),

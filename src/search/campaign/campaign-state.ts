@@ -2,6 +2,7 @@ import type { CpuProfile } from '../../run/perform/cpu/cpu-profile.ts';
 import type { CampaignRecord } from '../../store/campaign-folder.ts';
 import type { Finding } from '../findings/finding.ts';
 import type { RunSummary } from './chunk.ts';
+import type { Growth } from './general/novelty.ts';
 import type { Tally } from './tally.ts';
 
 /** Reasons why a campaign is over. */
@@ -48,6 +49,30 @@ export interface CampaignFacts extends VerdictOptions {
   readonly cpu?: CpuProfile | undefined;
   /** Once the campaign has ended: its findings, so that other campaigns can list them without reading its runs. */
   readonly findings?: readonly Occurrence[] | undefined;
+  readonly leads?: readonly Lead[] | undefined;
+  /** Set if the campaign has built on earlier campaigns. */
+  readonly series?: SeriesFacts | undefined;
+}
+
+/** The results of a series of general campaigns, including the current campaign. */
+export interface SeriesFacts {
+  readonly campaigns: number;
+  readonly runs: number;
+  readonly growth: Growth;
+  /** The fault that has struck in the fewest runs. */
+  readonly rarest?: { readonly fault: string; readonly runs: number } | undefined;
+  /** The names of the current campaign's gaps that an earlier campaign has tested. */
+  readonly closedGaps: readonly string[];
+}
+
+/** A rare error in a passing run. */
+export interface Lead {
+  readonly source: 'server' | 'client';
+  readonly text: string;
+  /** The number of runs that have shown it, in all campaigns of the series. */
+  readonly runs: number;
+  /** The ID of a stored run that shows it. */
+  readonly run: string;
 }
 
 /** The settings of a test in the short form of flags, which omits the defaults. */

@@ -6,9 +6,11 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
+import type { SeenError } from '../../run/judging/behaviours.ts';
 import type { RunCoverage } from '../../run/judging/run-coverage.ts';
 import type { CpuProfile } from '../../run/perform/cpu/cpu-profile.ts';
 import type { FaultCounts } from '../../run/perform/fault-counts.ts';
+import type { CostLimit } from '../../run/pool/cost-limit.ts';
 import type { RunProgress } from '../../run/pool/run-progress.ts';
 import type { StoppedRun } from '../../run/pool/run-task.ts';
 import type { Logs } from '../../store/run-folder.ts';
@@ -40,6 +42,7 @@ export interface Chunk {
   /** See `SeedRuns`. The workers of a queue have their own clocks, and ignore `deadline`. */
   readonly maxTime?: number | undefined;
   readonly deadline?: number | undefined;
+  readonly costLimit?: CostLimit | undefined;
   /** The trial number, counting from 1, if the test is explored. */
   readonly trial?: number | undefined;
 }
@@ -79,7 +82,11 @@ export interface RunSummary extends Evidence {
   readonly isRepeat?: true | undefined;
   /** In a general campaign, the hashes of the behaviours that this run was the first to show. */
   readonly newBehaviours?: readonly number[] | undefined;
-  /** Whether those include a site, or a crash at a site. */
+  /** Its behaviours that few earlier runs have shown. */
+  readonly rareBehaviours?: readonly number[] | undefined;
+  /** The errors among its new and rare behaviours. */
+  readonly rareErrors?: readonly number[] | undefined;
+  /** Whether its new behaviours include a site, or a crash at a site. */
   readonly hasNewSites?: boolean | undefined;
   /** Set if the run ended its workload early, to stay within `Chunk.maxTime`. */
   readonly isShortened?: true | undefined;
@@ -89,6 +96,8 @@ export interface RunSummary extends Evidence {
   readonly isTrial?: true | undefined;
   /** Set if that trial has measured the failover time. */
   readonly isProbe?: true | undefined;
+  /** Set if that trial has replayed a failure of an earlier campaign. */
+  readonly isRecurrence?: true | undefined;
   /** The number of trials, if the run stands for a search. */
   readonly trials?: number | undefined;
   /** Set if a search was stopped before it had confirmed this finding. */
@@ -121,6 +130,9 @@ export interface RunReport {
   readonly sites?: SiteVisits | undefined;
   /** For a run of servers, its `behavioursOf`. */
   readonly behaviours?: readonly number[] | undefined;
+  readonly errors?: readonly SeenError[] | undefined;
+  /** If the run was shortened, the time limit with which it replays, in ns. */
+  readonly timeLimit?: number | undefined;
   /** The other findings of a search of interleavings. They do not count as runs. */
   readonly further?: readonly RunReport[] | undefined;
   /** For a run of traced servers, where its CPU time went. */

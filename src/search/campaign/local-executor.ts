@@ -32,6 +32,6 @@ export async function performChunk(
 ): Promise<readonly RunReport[]> {
   const runs = { ...chunk, store: '', keep: 'brought', bringsLogs: true } as const;
   const results = await driver.run(runs, 'one thread');
-  for (const result of results) if (result.state === 'stopped') onStopped?.(result);
+  for (const result of results) if (result.state === 'stopped' && !result.excessiveCost) onStopped?.(result);
   return reportsOf(chunk, results);
 }

@@ -3,7 +3,6 @@ import type { DrawnTest, Guidance, RunParts } from '../../core/spec/campaign/cam
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
 import { nodesToUpgrade } from '../../run/judging/versions.ts';
 import { isPast, type StoppedRun } from '../../run/pool/run-task.ts';
-import { FailoverFile } from '../../store/failover-file.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { Announcer } from '../findings/announcer.ts';
 import type { Finding } from '../findings/finding.ts';
@@ -12,7 +11,8 @@ import type { Waiting } from '../findings/reduction-queue.ts';
 import { CampaignResults } from './campaign-results.ts';
 import type { Ending } from './campaign-state.ts';
 import type { Chunk, Executor, RunSummary } from './chunk.ts';
-import { probeKey } from './general/probe-key.ts';
+import type { EarlierFailure } from './learned/earlier-failures.ts';
+import { FailoverCache } from './learned/failover-cache.ts';
 import { FIRST_RUN_STALL } from './stopped-runs.ts';
 
 /** How often the time limit is checked between run completions, in ms. */
@@ -30,6 +30,9 @@ const TESTS_SHARE = 0.4;
 /** Reductions wait for the end of the survey, but not for longer than this share of the time limit. */
 const SURVEY_SHARE = 0.75;
 
+/** Once an earlier failure has recurred, the others are replayed only within this share of the time limit. */
+const REPLAY_SHARE = 0.25;
+
 /** The real time for a run that upgrades all nodes, until one such upgrade is complete. */
 const UPGRADE_TIME = { share: 0.5, most: 300_000 };
 
@@ -41,7 +44,14 @@ const MAX_FAILED_STARTS = 6;
 
 /** The phases in which the time limit has passed say why the campaign continues. */
 export type Phase =
-  'measuring' | 'survey' | 'searching' | 'reducing' | 'first run overdue' | 'reducing overdue' | 'finishing';
+  | 'replaying'
+  | 'measuring'
+  | 'survey'
+  | 'searching'
+  | 'reducing'
+  | 'first run overdue'
+  | 'reducing overdue'
+  | 'finishing';
 
 export interface CampaignListener {
   /** Called once for each finding that is not known. */
@@ -56,8 +66,8 @@ export class CampaignRun extends CampaignResults {
   /** Whether the time limit applies although no run has finished: a run hangs, or a search has made a trial. */
   private mayStopFirstRun = false;
   private isStopped = false;
-  /** Whether the latest run was drawn for the survey. */
-  private isSurveying = true;
+  /** The number of active replays of earlier failures. */
+  private replaying = 0;
   /** The number of runs that wait for a failover probe. */
   private measuring = 0;
   private ending: Ending | undefined;
@@ -135,6 +145,7 @@ export class CampaignRun extends CampaignResults {
     if (this.reductions.activeCount > 0)
       return this.isOverdue && this.isInGracePeriod ? 'reducing overdue' : 'reducing';
     if (this.isOverdue) return 'finishing';
+    if (this.replaying > 0) return 'replaying';
     if (this.measuring > 0) return 'measuring';
     return this.isGeneral && this.isOpenEnded && this.isSurveying ? 'survey' : 'searching';
   }
@@ -173,6 +184,9 @@ export class CampaignRun extends CampaignResults {
       this.isStopped = true;
       return executor.finish();
     }
+    const earlier = this.nextEarlierFailure(executor);
+    if (earlier !== undefined) return this.replay(earlier, executor, listener);
+    if (this.replaying > 0) return undefined;
     const guidance = this.guidance(executor);
     const isSurveying = guidance !== undefined && this.scheduler.isSurveying(guidance.pendingFaults);
     const waitsForSurvey = isSurveying && this.elapsed < SURVEY_SHARE * this.limit;
@@ -184,6 +198,36 @@ export class CampaignRun extends CampaignResults {
     const isLast = this.activeChunks.size === 0 && (this.isOverdue || this.maxChunksFor(executor) > 0);
     const late = isLast ? this.nextReduction(executor, true) : undefined;
     return late && this.reduce(late, executor, listener, true);
+  }
+
+  private nextEarlierFailure(executor: Executor): EarlierFailure | undefined {
+    const isLate = this.tally.total.recurrences > 0 && this.elapsed > REPLAY_SHARE * this.limit;
+    return isLate || this.replaying >= Math.max(1, threadsOf(executor))
+      ? undefined
+      : this.earlierFailures.take();
+  }
+
+  private async replay(
+    failure: EarlierFailure,
+    executor: Executor,
+    listener: CampaignListener,
+  ): Promise<void> {
+    const { testId, origin } = failure;
+    this.replaying++;
+    try {
+      const spec = this.tests.has(testId) ? await this.earlierFailures.specOf(failure) : undefined;
+      if (spec !== undefined) {
+        const chunk = { testId, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
+        const [report] = await executor.perform(chunk);
+        if (report === undefined || this.failure !== undefined) return;
+        if (report.line.valid === false)
+          this.announce(this.storeRecurrence(failure, report, chunk), listener);
+        else if (origin) this.tally.rareRuns.addFormerFailure(origin.scenario, origin.inputs);
+      }
+      this.earlierFailures.settle(failure);
+    } finally {
+      this.replaying--;
+    }
   }
 
   /** Between the runs, reductions may take half of the threads. With a fixed set of runs, each depends on the results of the earlier ones. */
@@ -272,13 +316,13 @@ export class CampaignRun extends CampaignResults {
   }
 
   /** Extends the time of an upgrade. A slow run uses up the share of its scenario, so a short campaign may get no second attempt. */
-  private upgradeTimeFor(test: DrawnTest, { maxTime }: Chunk): Pick<Chunk, 'maxTime'> {
+  private maxTimeFor(test: DrawnTest, { maxTime }: Chunk): number | undefined {
     if (maxTime === undefined || test.spec.upgradeFrom === undefined || this.tally.hasCompleteUpgrade)
-      return {};
-    if (test.kind !== 'system' || nodesToUpgrade(test).length === 0) return {};
+      return maxTime;
+    if (test.kind !== 'system' || nodesToUpgrade(test).length === 0) return maxTime;
     const { limit } = this;
     const extended = Math.min(UPGRADE_TIME.most, UPGRADE_TIME.share * limit, limit - this.elapsed);
-    return { maxTime: Math.max(maxTime, extended) };
+    return Math.max(maxTime, extended);
   }
 
   private async performChunk(
@@ -300,10 +344,11 @@ export class CampaignRun extends CampaignResults {
       if (this.isStopped) return;
       const drawn = draw();
       this.activeChunks.set(planned, drawn?.parts);
+      const maxTime = drawn && this.maxTimeFor(drawn, planned);
       const chunk = drawn
         ? {
             ...planned,
-            ...this.upgradeTimeFor(drawn, planned),
+            ...(maxTime && { maxTime, costLimit: planned.native ? undefined : this.costs.limitFor(maxTime) }),
             spec: this.isOpenEnded ? this.sites.inform(drawn.spec) : drawn.spec,
           }
         : planned;
@@ -340,9 +385,7 @@ export class CampaignRun extends CampaignResults {
     const { failover, resolved } = this.tests.get(testId)!;
     await failover?.measure(async (spec) => {
       // With a fixed set of runs, the results must not depend on earlier campaigns.
-      const file = this.isOpenEnded
-        ? new FailoverFile(this.store.folder, probeKey(resolved, spec))
-        : undefined;
+      const file = this.isOpenEnded ? new FailoverCache(this.store.folder, resolved, spec) : undefined;
       const known = file?.read();
       if (known !== undefined) return known;
       const chunk = { testId, spec, seeds: [spec.seed], untilInvalid: false, maxTime };
@@ -353,7 +396,7 @@ export class CampaignRun extends CampaignResults {
           listener,
         );
       // A probe that has failed runs again in the next campaign, and so does a probe that the time limit has shortened.
-      else if (report && !report.line.isShortened) file?.write({ failover: report.line.failover });
+      else if (report && !report.line.isShortened) file?.write(report.line);
       return report?.line.valid === 'crashed' ? undefined : report?.line;
     }, next);
   }

@@ -5,23 +5,28 @@ import { reasonCodeOf } from '../../../checkers/compose.ts';
 import { evidenceOf, withDeferredGaps } from '../../core/spec/blind-spots.ts';
 import { lacksFinalReads } from '../../core/spec/outcome.ts';
 import { faultCountsIn } from '../../run/perform/fault-counts.ts';
-import type { JudgedRun } from '../../run/pool/run-task.ts';
+import type { JudgedRun, StoppedRun } from '../../run/pool/run-task.ts';
 import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { violationsOf } from '../findings/symptoms.ts';
 import type { SearchResult } from '../search.ts';
 import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 
+const TOO_COSTLY = {
+  reason: 'unknown: stopped, because the run cost many times as much as the others; a server may be spinning',
+  code: 'campaign:excessive-cost',
+};
+
 /** Identifies the test and trial that a run belongs to. */
 type Origin = Pick<Chunk, 'testId' | 'trial'>;
 
 /**
- * Converts run results to reports, skipping stopped runs. Throws a `StoreError` if a run crashed on a disk error, which says
+ * Converts run results to reports, skipping the runs that the pool has stopped. Throws a `StoreError` if a run crashed on a disk error, which says
  * nothing about the system under test.
  */
 export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunReport[] {
   return results.flatMap((result) => {
-    if (result.state === 'stopped') return [];
+    if (result.state === 'stopped') return result.excessiveCost ? [costlyReport(chunk, result)] : [];
     if (result.state === 'judged') return [judgedReport(chunk, result)];
     const { seed, error, blame, isHang, logs } = result;
     if (blame === 'disk') throw diskFailure(error);
@@ -34,6 +39,13 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
       },
     ];
   });
+}
+
+/** A run that was stopped for its cost may hide a violation, so its verdict is unknown. */
+function costlyReport(origin: Origin, { seed, excessiveCost, logs }: StoppedRun): RunReport {
+  const names = { [TOO_COSTLY.reason]: TOO_COSTLY.code };
+  const line = { ...crashLine(origin, seed, TOO_COSTLY.reason), valid: 'unknown', names } as const;
+  return { line, took: excessiveCost!, ...(logs && { logs }) };
 }
 
 export function diskFailure(error: string): StoreError {
@@ -58,6 +70,7 @@ function judgedReport(
     seen,
     sites,
     behaviours,
+    errors,
     isShortened,
     isFromSnapshot,
     further,
@@ -99,7 +112,8 @@ function judgedReport(
     took,
     ...(cpu && { cpu }),
     ...(sites && { sites }),
-    ...(behaviours && { behaviours }),
+    ...(behaviours && { behaviours, errors }),
+    ...(isShortened && { timeLimit: outcome.spec.timeLimit }),
     ...(further && { further: reportsOf({ testId, trial }, further) }),
     ...(history === undefined || outcome !== alone ? {} : { whole: { outcome, history, logs } }),
   };

@@ -2,6 +2,7 @@ import type { CampaignTest, Group, Guidance } from '../../core/spec/campaign/cam
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
 import { nextInSurvey, runsLeftInSurvey, type ScenarioRuns } from './general/survey.ts';
+import type { Learned } from './learned/learned.ts';
 import { TestRuns } from './test-runs.ts';
 
 /** A run of a campaign file that only repeats findings costs this many runs. Its test continues, because a test with one bug often has more. */
@@ -13,6 +14,9 @@ const REPLICATION_SHARE = 0.7;
 /** The share of the remaining time that goes to native runs. */
 const NATIVE_SHARE = 1 / 3;
 
+/** The share of the costs so far that the next campaign inherits. A scenario that was added later thus need not catch up for long. */
+const INHERITED_SHARE = 0.8;
+
 /** The work of one scenario in one test. A test of a campaign file has a single account. */
 interface Account extends ScenarioRuns {
   readonly test: TestRuns;
@@ -20,6 +24,8 @@ interface Account extends ScenarioRuns {
   group: Group;
   /** In ms for a general campaign, and in runs for a campaign file. */
   cost: number;
+  /** The inherited cost of earlier campaigns, in ms. */
+  readonly earlierCost: number;
   /** The part of `cost` that the survey has used. Its swarms have the faults of every group, so the groups' shares ignore it. */
   surveyCost: number;
   /** The runs that are in progress or have no known time. Each counts as an average run. */
@@ -35,9 +41,15 @@ export class Scheduler {
   /** The time that all recorded runs took on their threads, in ms. */
   runTime = 0;
   private readonly timed = { runs: 0, took: 0 };
+  private readonly hasPredecessor: boolean;
 
   /** `withTriedSites` adds the trials of earlier runs at sites to the spec of a chunk. */
-  constructor(tests: ReadonlyMap<string, CampaignTest>, withTriedSites = (spec: TestSpec) => spec) {
+  constructor(
+    tests: ReadonlyMap<string, CampaignTest>,
+    withTriedSites = (spec: TestSpec) => spec,
+    earlierCosts?: Learned['costs'],
+  ) {
+    this.hasPredecessor = earlierCosts !== undefined;
     for (const [id, declared] of tests) {
       const test = new TestRuns(id, declared, withTriedSites);
       this.tests.set(id, test);
@@ -49,6 +61,7 @@ export class Scheduler {
           weight: weight * (declared.weight ?? 1),
           runs: 0,
           cost: 0,
+          earlierCost: earlierCosts?.[id]?.[scenario] ?? 0,
           surveyCost: 0,
           estimated: 0,
         });
@@ -59,7 +72,7 @@ export class Scheduler {
   /** Returns a chunk of at most `maxRuns` seeds, or undefined if no run can begin now. In a general campaign, a chunk is a single run. */
   next(maxRuns: number, threads: number, guidance?: Guidance): Chunk | undefined {
     const ready = this.ready();
-    const inSurvey = guidance && nextInSurvey(ready, guidance.pendingFaults);
+    const inSurvey = guidance && nextInSurvey(ready, guidance.pendingFaults, this.hasPredecessor);
     if (inSurvey) for (const account of this.accounts) account.surveyCost = account.cost;
     const best =
       inSurvey ??
@@ -75,12 +88,20 @@ export class Scheduler {
 
   /** Whether a run of the survey has yet to begin. */
   isSurveying(pendingFaults: ReadonlySet<string>): boolean {
-    return nextInSurvey(this.ready(), pendingFaults) !== undefined;
+    return nextInSurvey(this.ready(), pendingFaults, this.hasPredecessor) !== undefined;
   }
 
   /** Estimates the runs that the survey has yet to begin. */
   runsLeftInSurvey(pendingFaults: readonly string[]): number {
-    return runsLeftInSurvey(this.accounts, pendingFaults);
+    return runsLeftInSurvey(this.accounts, pendingFaults, this.hasPredecessor);
+  }
+
+  /** The costs that the next campaign inherits. */
+  get learned(): Learned['costs'] {
+    const costs: Record<string, Record<string, number>> = {};
+    for (const { test, scenario, cost, earlierCost } of this.accounts)
+      (costs[test.id] ??= {})[scenario] = Math.ceil(INHERITED_SHARE * (earlierCost + cost));
+    return costs;
   }
 
   /** Removes the provisional charge of a chunk that has finished or failed. Any of its runs that was not recorded is handed out again. */
@@ -133,7 +154,7 @@ export class Scheduler {
   private ready(): Account[] {
     const { accounts, shares, timed } = this;
     const average = timed.runs === 0 ? 1 : timed.took / timed.runs;
-    const costOf = ({ cost, estimated }: Account) => cost + estimated * average;
+    const costOf = ({ cost, earlierCost, estimated }: Account) => earlierCost + cost + estimated * average;
     /** For each account, the cost per weight of all accounts with the same key. */
     const usageBy = (
       keyOf: (account: Account) => unknown,
@@ -154,7 +175,7 @@ export class Scheduler {
     const groups = usageBy(
       ({ group }) => group,
       ({ group }) => shares[group],
-      (account) => costOf(account) - account.surveyCost,
+      (account) => costOf(account) - account.surveyCost - account.earlierCost,
     );
     const scenarios = usageBy(({ scenario }) => scenario);
     // A short campaign has fewer runs than accounts, so a test's other runs in the group count too.

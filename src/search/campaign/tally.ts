@@ -15,6 +15,8 @@ import { Avoidance } from './general/avoidance.ts';
 import { DrawTally } from './general/draw-tally.ts';
 import { faultGaps, type Gap, type Plan, sizeGaps, workloadGaps } from './general/gaps.ts';
 import { Novelty } from './general/novelty.ts';
+import { RareRuns } from './general/rare-runs.ts';
+import type { Learned } from './learned/learned.ts';
 import { NativeTally } from './native/native-tally.ts';
 import { SystemCoverage } from './system-coverage.ts';
 
@@ -27,6 +29,8 @@ export interface Counts {
   crashed: number;
   /** The failover probes that were invalid or crashed. They do not count as `runs`. */
   failedProbes: number;
+  /** The failures of earlier campaigns whose replays have failed again. They do not count as `runs` either. */
+  recurrences: number;
 }
 
 /** The counts of one test, with the number of runs for each kind of failure. */
@@ -52,8 +56,9 @@ export class Tally {
   readonly commands = new Map<string, Map<string, boolean>>();
   readonly coverage = new SystemCoverage(() => this.gaps());
   readonly avoidance: Avoidance;
-  readonly draws = new DrawTally();
-  readonly novelty = new Novelty();
+  readonly draws: DrawTally;
+  readonly novelty: Novelty;
+  readonly rareRuns: RareRuns;
   readonly native = new NativeTally();
   /** Where the runs of traced servers spent CPU time. It omits the runs before a campaign was resumed. */
   cpu: CpuProfile | undefined;
@@ -73,12 +78,16 @@ export class Tally {
     isGeneralCampaign = false,
     known?: readonly KnownFinding[],
     plan?: Plan,
+    earlier?: Learned,
   ) {
     this.plan = plan;
     this.isGeneralCampaign = isGeneralCampaign;
     this.specs = specs;
     this.findings = new Findings(known);
-    this.avoidance = new Avoidance(this.findings);
+    this.avoidance = new Avoidance(this.findings, earlier?.recentRuns);
+    this.draws = new DrawTally(earlier?.draws);
+    this.novelty = new Novelty(earlier?.novelty);
+    this.rareRuns = new RareRuns(this.novelty, earlier?.rareRuns);
     for (const id of specs.keys())
       this.tests.set(id, {
         ...noCounts(),
@@ -114,6 +123,7 @@ export class Tally {
     this.native.add(line);
     this.draws.add(line);
     this.novelty.add(line);
+    this.rareRuns.add(line);
     if (line.gaps?.[COMPLETE_UPGRADE]) this.hasCompleteUpgrade = true;
     total.operations += line.operations;
     total.faults += line.faults;
@@ -136,12 +146,11 @@ export class Tally {
     return line.valid === true ? [] : this.findings.add(line, spec, causes, isReplayable(spec, line));
   }
 
-  /** Counts a failure outside the campaign's runs. Only a probe can fail although all of those runs pass. Returns the new findings. */
+  /** Counts a failure outside the campaign's runs. Only a probe or a replay can fail although all of those runs pass. Returns the new findings. */
   addFailedTrial(line: RunSummary): Finding[] {
-    if (line.isProbe) {
+    if (line.isProbe || line.isRecurrence) {
       const test = this.tests.get(line.testId)!;
-      this.total.failedProbes++;
-      test.failedProbes++;
+      for (const counts of [this.total, test]) counts[line.isProbe ? 'failedProbes' : 'recurrences']++;
       countKinds(test, line);
     }
     const spec = this.specs.get(line.testId)!;
@@ -182,7 +191,7 @@ function withoutNumbers(kind: string): string {
 }
 
 function noCounts(): Counts {
-  return { runs: 0, valid: 0, invalid: 0, unknown: 0, crashed: 0, failedProbes: 0 };
+  return { runs: 0, valid: 0, invalid: 0, unknown: 0, crashed: 0, failedProbes: 0, recurrences: 0 };
 }
 
 function count(counts: Counts, { valid }: RunSummary): void {

@@ -32,9 +32,10 @@ export interface Reduction {
   /** The run that was reduced, and its system or test file. */
   readonly original?: RunSummary | undefined;
   readonly system?: string | undefined;
-  /** The reduced run's ID in the store, and its number of simulator events. */
+  /** The reduced run's ID in the store, its number of simulator events, and its fingerprint. */
   readonly run?: string | undefined;
   readonly events?: number | undefined;
+  readonly fingerprint?: string | undefined;
 }
 
 /** Failures that most likely have the same cause. Plain JSON data. */

@@ -148,7 +148,7 @@ export class Findings {
   }
 
   /** Whether a run has shown this symptom, or one that covers it. */
-  hasSymptomOf(cause: Cause): boolean {
+  hasSymptomOf(cause: Pick<Cause, 'subject' | 'symptom'>): boolean {
     return coveringKeys(cause.symptom).some((symptom) => this.symptoms.has(symptomOf({ ...cause, symptom })));
   }
 
@@ -298,7 +298,7 @@ function traitKeyOf(cause: Cause): string[] {
     .sort();
 }
 
-function symptomOf({ subject, symptom }: Cause): string {
+function symptomOf({ subject, symptom }: Pick<Cause, 'subject' | 'symptom'>): string {
   return `${subject} ${broadKey(symptom)}`;
 }
 

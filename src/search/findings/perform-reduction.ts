@@ -116,6 +116,7 @@ export async function performReduction(
     system: test.spec.system,
     run,
     events: small.whole.outcome.counts.events ?? 0,
+    fingerprint: small.whole.outcome.fingerprint,
     ...(confirmed && smallest.whole !== reduced.whole && { isShrunk: true }),
   };
 }

@@ -109,6 +109,23 @@ test('a kind of fault stays in a third of the runs, and a fault of many passes o
   expect(shares(drawsAfter('x.x.x.x.x.x.'))).toEqual([expect.closeTo(2 / 3, 1), expect.closeTo(0), 0]);
 });
 
+test("the trigger of an earlier campaign's crash is avoided only once the crash has recurred", () => {
+  const causes = [{ id: 'a', subject: 'etcd', symptom: 'crashed', kind: 'crashed', faults: ['kill'] }];
+  const recentRuns = [KILL, PAUSE, KILL, PAUSE, KILL, PAUSE].map((name) => ({
+    ingredients: [name],
+    took: 1,
+    causes: name === KILL ? causes : [],
+    listsFaults: true,
+  }));
+  const avoidsKills = (hasRecurred: boolean) => {
+    const specs = new Map([['testId', campaign.tests[0]!.resolved.spec]]);
+    const tally = new Tally(specs, true, [], undefined, { recentRuns } as never);
+    if (hasRecurred) tally.addFailedTrial({ testId: 'testId', seed: 1, valid: false, causes } as never);
+    return Array.from({ length: 100 }, () => tally.avoidance.draw()).some(({ cluster }) => cluster.has(KILL));
+  };
+  expect([avoidsKills(false), avoidsKills(true)]).toEqual([false, true]);
+});
+
 test('a setting is avoided before a fault that explains the failures equally well', () => {
   const [setting, kill] = shares(drawsAfter('x.x.x.x.', { failing: [SETTING, KILL] }), [SETTING, KILL]);
   expect(setting).toBeGreaterThan(3 * kill!);

@@ -10,7 +10,7 @@ test('log lines that differ only in their dates, numbers and IDs are one behavio
     'Tue 05 Feb 09:10:11 member 8e9e05c5 became leader in term 12',
     'Tue 05 Feb 09:10:12 member 8e9e05c5 became follower in term 13',
   ].join('\n');
-  expect(behavioursOf(new HistoryBuilder().build(), { 'n1/db.log': log })).toHaveLength(2);
+  expect(behavioursOf(new HistoryBuilder().build(), { 'n1/db.log': log }).behaviours).toHaveLength(2);
 });
 
 test('a campaign has not levelled off while its search of sites still crashes new sites', () => {
@@ -28,5 +28,26 @@ test('a campaign has not levelled off while its search of sites still crashes ne
     false,
     false,
     true,
+  ]);
+});
+
+test('log lines that report a problem, and the errors of clients, are errors', () => {
+  const history = new HistoryBuilder();
+  for (const [process, error] of [
+    [0, 'index 7 is gone'],
+    [1, 'index 8 is gone'],
+    ['nemesis', 'no target'],
+  ] as const) {
+    history.append({ time: 0, process, type: 'invoke', f: 'read', value: null });
+    history.append({ time: 0, process, type: 'info', f: 'read', value: null, error });
+  }
+  const log = [
+    'listening on 7000',
+    '\x1b[31m[ERR] raft: term 3 is stale\x1b[0m',
+    '[ERR] raft: term 4 is stale',
+  ];
+  expect(behavioursOf(history.build(), { 'n1/db.log': log.join('\n') }).errors).toMatchObject([
+    { source: 'client', text: 'index 7 is gone' },
+    { source: 'server', text: '[ERR] raft: term 3 is stale' },
   ]);
 });

@@ -47,7 +47,9 @@ test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'sync
 test("a user's workload gets the scenarios of the workload that it is like", async () => {
   const file = temporary('own.mjs');
   writeFileSync(file, "export const workload = { like: 'set', generator: () => ({}), checkers: () => [] };");
-  const [own, set] = (await readGeneralCampaign('etcd', { workload: [file, 'set'] } as never)).tests;
+  const [own, set] = (
+    await readGeneralCampaign('etcd', { workload: [file, 'set'], store: 'missing' } as never)
+  ).tests;
   expect(own!.draw!(1).spec.workload).toBe(file);
   // The checks after a restore know only the built-in workloads.
   expect([...own!.scenarios!.keys()]).toEqual(

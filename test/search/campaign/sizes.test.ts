@@ -62,7 +62,7 @@ test('a size that the module rejects is not drawn', () => {
 });
 
 const campaignOn = (nodes: string | undefined, system = 'etcd') =>
-  readGeneralCampaign(system, { nodes, workload: ['set'] } as never);
+  readGeneralCampaign(system, { nodes, workload: ['set'], store: 'missing' } as never);
 
 test.each([
   ['9', [9]],

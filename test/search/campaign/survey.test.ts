@@ -282,7 +282,9 @@ test('only a changed system, a damaged file or a fixed set of seeds measures the
     appendFileSync(changed, '\n');
     expect([await probes(), await probes()]).toEqual([1, 0]);
   }
-  for (const file of readdirSync(join(store, 'failover'))) writeFileSync(join(store, 'failover', file), '{');
+  const directory = join(store, 'learned/failover');
+  expect(readdirSync(directory)).toHaveLength(1);
+  for (const file of readdirSync(directory)) writeFileSync(join(directory, file), '{');
   expect(await probes()).toBe(1);
 });
 

@@ -15,6 +15,8 @@ export interface Campaign {
   readonly sizes?: readonly number[] | undefined;
   /** The variants that a general campaign cannot run with the installed versions, each with the reason. */
   readonly omitted?: readonly string[] | undefined;
+  /** General campaigns with the same series differ only in their seeds and budgets, and learn from each other. */
+  readonly series?: string | undefined;
 }
 
 /** One test of a campaign. */
@@ -62,6 +64,30 @@ export interface Guidance {
   readonly bootOf?: ((boot: string) => number) | undefined;
   /** The ingredients to leave out of runs on one node, and of runs on clusters. */
   readonly avoided: Readonly<Record<'single' | 'cluster', Avoided>>;
+  /** The runs that have shown something rare. A draw of the same scenario and variant may follow one of them. */
+  readonly rareRuns?: readonly RareRun[] | undefined;
+}
+
+/** The inputs from which a run got its size, its settings and its faults. Plain JSON data. */
+export interface DrawInputs {
+  /** A hash of the test's variant. */
+  readonly variant: string;
+  readonly workload: string;
+  readonly seed: Seed;
+  readonly attempt: number;
+  /** The number of earlier runs with its scenario. */
+  readonly turn: number;
+  /** The `Guidance.pendingFaults`, if the run was part of the survey. */
+  readonly pending?: readonly string[] | undefined;
+  /** The boot seed and the result of `Guidance.bootOf`, if the run shared a boot. */
+  readonly boot?: { readonly seed: string; readonly number: number } | undefined;
+}
+
+export interface RareRun {
+  readonly scenario: string;
+  readonly inputs: DrawInputs;
+  /** The priority of following it, from 0 to 1. */
+  readonly weight: number;
 }
 
 /** Ingredients to leave out, each with the ID of a failure's cause that needs it. */
@@ -79,6 +105,10 @@ export interface RunParts {
   readonly boot?: string | undefined;
   /** The entries of `Guidance.avoided` that the run has left out. */
   readonly avoided?: Readonly<Record<string, string>> | undefined;
+  /** Releases up to 0.9.0 stored none. */
+  readonly inputs?: DrawInputs | undefined;
+  /** Set if the run follows a rare run, whose `inputs` it has. */
+  readonly isFollowUp?: true | undefined;
 }
 
 export type DrawnTest = ResolvedSpec & {

@@ -9,7 +9,11 @@ import { readYaml, rewordZodMessage, type YamlFile } from './yaml-file.ts';
 
 /** Reads a spec file. Throws a `UsageError` with `file:line:column` for each mistake. */
 export function readSpecFile(file: string): YamlFile<SpecInput> {
-  const text = readText(file, 'spec file');
+  return parseSpec(readText(file, 'spec file'), file);
+}
+
+/** Parses the text of a spec file. Its paths are relative to the project of `file`. */
+export function parseSpec(text: string, file: string): YamlFile<SpecInput> {
   const tooNew = newerVersionError('spec', { formatVersion: specVersion(text) });
   if (tooNew !== undefined) throw new UsageError(`${file}: ${tooNew}`);
   // A newer release may also have written settings that the schema rejects, so the version is checked first.

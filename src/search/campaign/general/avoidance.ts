@@ -1,9 +1,10 @@
-import type { Avoided, Guidance, RunParts } from '../../../core/spec/campaign/campaign.ts';
+import type { Avoided, Guidance } from '../../../core/spec/campaign/campaign.ts';
 import { randomOf } from '../../../core/world/random.ts';
 import { type Cause, isWrongData } from '../../findings/causes.ts';
 import type { Findings } from '../../findings/findings.ts';
 import { broadKey, explainingKeys } from '../../findings/symptoms.ts';
 import type { RunSummary } from '../chunk.ts';
+import type { Learned } from '../learned/learned.ts';
 import {
   ANY_VALUE,
   classOfIngredient,
@@ -43,13 +44,7 @@ const PRIORS: Readonly<Record<IngredientType, number>> = {
 /** Multiplies the prior odds of an ingredient that a reduction could not remove. */
 const NEEDED_PRIOR = 50;
 
-interface Run extends RunParts {
-  readonly took: number;
-  /** Its crashes and outages, by symptom. */
-  readonly causes: ReadonlyMap<string, Cause>;
-  /** Whether its causes list the faults that preceded them. */
-  readonly listsFaults: boolean;
-}
+type Run = Learned['recentRuns'][number] & { readonly isEarlier?: true };
 
 type TimedSample = Sample & Pick<Run, 'took' | 'avoided'>;
 
@@ -70,21 +65,30 @@ export class Avoidance {
   /** Cached until the next run of that size. */
   private readonly nuisances = new Map<readonly Run[], Nuisance[]>();
 
-  constructor(findings: Findings) {
+  constructor(findings: Findings, earlier: Learned['recentRuns'] = []) {
     this.findings = findings;
+    for (const run of earlier) this.runsLike(run).push({ ...run, isEarlier: true });
+  }
+
+  get learned(): Learned['recentRuns'] {
+    return [...this.runs.single, ...this.runs.cluster].map(({ isEarlier: _, ...run }) => run);
+  }
+
+  private runsLike({ ingredients }: Pick<Run, 'ingredients'>): Run[] {
+    return this.runs[ingredients.includes(ingredient('option', 'nodes=1')) ? 'single' : 'cluster'];
   }
 
   add({ parts, took, valid, causes: listed }: RunSummary, causes: readonly Cause[]): void {
     // A native batch has no ingredients. It avoids the commands of its earlier failures by itself.
     if (!parts?.ingredients.length) return;
-    const runs =
-      this.runs[parts.ingredients.includes(ingredient('option', 'nodes=1')) ? 'single' : 'cluster'];
+    const runs = this.runsLike(parts);
     const avoidable = causes.filter((cause) => !cause.follows && !(valid === false && isWrongData(cause)));
     runs.push({
-      ...parts,
+      ingredients: parts.ingredients,
+      avoided: parts.avoided,
       // A run that has hung reports no time.
       took: took || Math.max(1, ...runs.map((run) => run.took)),
-      causes: new Map(avoidable.map((cause) => [cause.symptom, cause])),
+      causes: avoidable.map(({ id, subject, symptom, faults }) => ({ id, subject, symptom, faults })),
       listsFaults: listed !== undefined,
     });
     if (runs.length > WINDOW) runs.shift();
@@ -121,7 +125,7 @@ export class Avoidance {
 
   /** Picks at most one broad suspect for each failure. If a failure needs a combination of faults, a run keeps all of them but one. */
   private drawFor(runs: readonly Run[]): Avoided {
-    const symptoms = new Set(runs.flatMap(({ causes }) => [...causes.keys()]));
+    const symptoms = new Set(runs.flatMap(({ causes }) => causes.map(({ symptom }) => symptom)));
     const nuisances =
       this.nuisances.get(runs) ?? [...symptoms].flatMap((one) => this.nuisanceOf(one, runs) ?? []);
     this.nuisances.set(runs, nuisances);
@@ -139,8 +143,13 @@ export class Avoidance {
   }
 
   private nuisanceOf(symptom: string, runs: readonly Run[]): Nuisance | undefined {
-    const ids = new Set(runs.flatMap(({ causes }) => causes.get(symptom)?.id ?? []));
+    const causes = runs.flatMap((run) => causeIn(run, symptom) ?? []);
+    const ids = new Set(causes.map(({ id }) => id));
     const { isKnown, needed } = this.knowledgeOf(ids);
+    // A failure of an earlier campaign must first show again. Otherwise avoiding it could let this campaign pass.
+    const isCurrent =
+      runs.some((run) => !run.isEarlier && causeIn(run, symptom)) || this.findings.hasSymptomOf(causes[0]!);
+    if (!isKnown && !isCurrent) return undefined;
     const samples = samplesOf(symptom, runs);
     const failures = samples.filter(({ hasFailed }) => hasFailed);
     if (failures.length < (isKnown ? 1 : 2)) return undefined;
@@ -171,12 +180,17 @@ export class Avoidance {
 
 /** A run with another crash or outage may have ended too early to show this symptom, so it is no sample. */
 function samplesOf(symptom: string, runs: readonly Run[]): TimedSample[] {
-  return runs.flatMap(({ ingredients, causes, listsFaults, took, avoided }) => {
-    const cause = causes.get(symptom);
-    if (cause === undefined && causes.size > 0) return [];
+  return runs.flatMap((run) => {
+    const { ingredients, causes, listsFaults, took, avoided } = run;
+    const cause = causeIn(run, symptom);
+    if (cause === undefined && causes.length > 0) return [];
     const names = cause && listsFaults ? ingredientsBefore(ingredients, cause.faults) : ingredients;
     return { ingredients: new Set(names), hasFailed: cause !== undefined, took, avoided };
   });
+}
+
+function causeIn({ causes }: Run, symptom: string): Run['causes'][number] | undefined {
+  return causes.findLast((cause) => cause.symptom === symptom);
 }
 
 function timeOf(samples: readonly TimedSample[]): number {

@@ -2,6 +2,7 @@ import type { CampaignTest } from '../../../core/spec/campaign/campaign.ts';
 import type { FaultCounts } from '../../../run/perform/fault-counts.ts';
 import { hitCounter } from '../../../run/perform/fault-hits.ts';
 import type { RunSummary } from '../chunk.ts';
+import type { Learned } from '../learned/learned.ts';
 import type { Plan } from './gaps.ts';
 import { ingredient } from './ingredients.ts';
 import { ALL_FAULTS, faultNamed, type PlannedFault, pairsOf } from './planned-faults.ts';
@@ -13,8 +14,10 @@ const ATTEMPTS = 2;
 export class DrawTally {
   /** The pairs of fault types that have shared a run. */
   readonly met = new Set<string>();
-  /** The number of runs with each scenario. */
-  readonly scenarioRuns = new Map<string, number>();
+  /** The number of runs with each scenario, also in earlier campaigns. */
+  readonly scenarioRuns: Map<string, number>;
+  /** The number of runs that have followed a rare run. */
+  followUps = 0;
   /** The number of runs with each `RunParts.boot`. */
   readonly bootRuns = new Map<string, number>();
   /** The time of all runs and of each group, in ms. `repeats` is the time of the failing runs that showed nothing new. */
@@ -26,13 +29,34 @@ export class DrawTally {
   /** The number of runs with each fault, and the faults that have had an effect. */
   private readonly drawn = new Map<string, number>();
   private readonly effective = new Set<string>();
-  /** The number of runs that have had each counter of `FaultCounts`. */
-  private readonly runsWith = new Map<string, number>();
+  /** The number of runs that have had each counter of `FaultCounts`, also in earlier campaigns. */
+  private readonly runsWith: Map<string, number>;
+  /** The faults that earlier campaigns have tested, or have given up on. */
+  readonly surveyedEarlier: ReadonlySet<string>;
+
+  constructor(earlier?: Learned['draws']) {
+    this.scenarioRuns = new Map(Object.entries(earlier?.scenarioRuns ?? {}));
+    this.runsWith = new Map(Object.entries(earlier?.runsWith ?? {}));
+    this.surveyedEarlier = new Set(earlier?.surveyed);
+  }
+
+  /** `struck` has the sums of all runs. */
+  learnedIn(plan: Plan, struck?: FaultCounts): Learned['draws'] {
+    const open = this.untestedIn(plan, struck)
+      .map(({ name }) => name)
+      .filter((name) => this.isPending(name) && !this.surveyedEarlier.has(name));
+    return {
+      scenarioRuns: Object.fromEntries(this.scenarioRuns),
+      runsWith: Object.fromEntries(this.runsWith),
+      surveyed: plan.faults.filter((name) => !open.includes(name)),
+    };
+  }
 
   add({ parts, struck, took = 0, isRepeat }: RunSummary): void {
     if (parts === undefined) return;
     if (parts.boot !== undefined) this.bootRuns.set(parts.boot, (this.bootRuns.get(parts.boot) ?? 0) + 1);
     this.scenarioRuns.set(parts.scenario, (this.scenarioRuns.get(parts.scenario) ?? 0) + 1);
+    if (parts.isFollowUp) this.followUps++;
     this.time.runs += took;
     this.time[parts.group] += took;
     if (isRepeat) this.time.repeats += took;
@@ -57,8 +81,11 @@ export class DrawTally {
 
   /** The faults of these tests that the survey has yet to try. */
   pendingIn(tests: readonly CampaignTest[]): string[] {
-    const faults = tests.flatMap(({ faults = [] }) => faults);
-    return faults.filter((name) => !this.effective.has(name) && (this.drawn.get(name) ?? 0) < ATTEMPTS);
+    return tests.flatMap(({ faults = [] }) => faults).filter((name) => this.isPending(name));
+  }
+
+  private isPending(fault: string): boolean {
+    return !this.effective.has(fault) && (this.drawn.get(fault) ?? 0) < ATTEMPTS;
   }
 
   /** The faults of a plan that have had no effect. `struck` has the sums of all runs. */

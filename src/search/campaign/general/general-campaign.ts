@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { basename } from 'node:path';
+import { basename, relative } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Campaign, CampaignTest } from '../../../core/spec/campaign/campaign.ts';
 import { type SeedPlan, seedAt } from '../../../core/spec/campaign/seed-plan.ts';
@@ -10,6 +10,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import { own } from '../../../core/world/own.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { worldsOf } from '../../../core/world/system.ts';
+import { isPath } from '../../../run/user-files/user-module.ts';
 import { FailoverProbe } from './failover-probe.ts';
 import { generalTest } from './general-test.ts';
 import { deployed, isCluster, orRejection } from './subject.ts';
@@ -113,7 +114,14 @@ export function generalCampaign(known: Registry, options: GeneralOptions): Campa
   const unserved = [...(options.workloads ?? []), ...(nodes ?? [])].find((one) => !served.has(one));
   if (unserved !== undefined && refusals.has(unserved)) throw refusals.get(unserved);
   if (tests.size === 0) throw [...refusals.values()][0] ?? notServers(name);
-  return { name: nameOf(options), tests: [...tests.values()], stop: { time }, expect: 'valid', sizes: nodes };
+  return {
+    name: nameOf(options),
+    series: seriesOf(options),
+    tests: [...tests.values()],
+    stop: { time },
+    expect: 'valid',
+    sizes: nodes,
+  };
 }
 
 /** Turns on the parameters that give the system roles, unless they are set, or the variant or the workload rules them out. */
@@ -158,16 +166,35 @@ function notServers(name: string): UsageError {
   );
 }
 
+/** See `Campaign.series`. */
+export function seriesOf(options: Omit<GeneralOptions, 'seeds'>): string {
+  const { system, parameters, workloads, upgradeFrom, keepsConfig, nodes } = options;
+  const path = isPath(system) ? relative('.', system) : system;
+  return withHash(system, [
+    path,
+    Object.entries(parameters).sort(),
+    workloads,
+    upgradeFrom,
+    keepsConfig,
+    nodes,
+  ]);
+}
+
 /** Campaigns with other parameters, sizes or seeds resume separately. */
-function nameOf(options: GeneralOptions): string {
+export function nameOf(options: GeneralOptions): string {
   const { system, parameters, workloads = [], seeds, upgradeFrom, keepsConfig, nodes } = options;
-  const name = basename(system).replace(/[^\w.-]+/g, '-');
   const [first] = seeds.ranges;
   const from = first !== undefined && 'from' in first ? first.from : 1;
   const others = [upgradeFrom, keepsConfig, nodes].filter(Boolean);
-  if (Object.keys(parameters).length + workloads.length + others.length === 0 && from === 1) return name;
-  return `${name}-${createHash('sha256')
-    .update(JSON.stringify([parameters, workloads, from, ...others]))
-    .digest('hex')
-    .slice(0, 6)}`;
+  if (Object.keys(parameters).length + workloads.length + others.length === 0 && from === 1)
+    return fileNameOf(system);
+  return withHash(system, [parameters, workloads, from, ...others]);
+}
+
+function withHash(system: string, parts: readonly unknown[]): string {
+  return `${fileNameOf(system)}-${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 6)}`;
+}
+
+function fileNameOf(system: string): string {
+  return basename(system).replace(/[^\w.-]+/g, '-');
 }

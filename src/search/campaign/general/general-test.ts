@@ -16,28 +16,28 @@ const TRIES = 8;
 
 /** Selects the scenarios and the fault types that suit a test, and gives each seed a scenario. */
 export function generalTest(
-  subject: Omit<Source, 'scenarioOf'>,
+  subject: Omit<Source, 'scenarioOf' | 'variant'>,
 ): Required<Pick<CampaignTest, 'scenarios' | 'scenarioOf' | 'pairs' | 'faults' | 'draw' | 'failover'>> {
   const { spec } = subject.test;
   // Versions and the user's settings do not change the draw, so that two versions meet the same tests.
-  const { version: _, 'reference-version': __, settings: ___, ...variant } = spec.systemParameters;
-  const name = `general/${spec.workload}/${JSON.stringify(variant)}`;
+  const { version: _, 'reference-version': __, settings: ___, ...parameters } = spec.systemParameters;
+  const variant = JSON.stringify(parameters);
   const largest = largestRunOf(subject);
   const isPossible = (faults: Faults) => nemesesOf(faults, largest).length > 0;
   const scenarios = SCENARIOS.filter((one) =>
     one.draw ? isPossible(one) : one.applies?.(subject) !== false,
   );
   // Consecutive seeds follow this cycle. Each test has another order, so that a few seeds cover many scenarios.
-  const cycle = randomOf(name).shuffle(
+  const cycle = randomOf(`general/${spec.workload}/${variant}`).shuffle(
     scenarios.flatMap((one) => Array<Scenario>(Math.ceil(shareOf(one, subject).weight)).fill(one)),
   );
-  const source = { ...subject, scenarioOf: (seed: Seed) => cycle[numberOf(seed) % cycle.length]! };
+  const source = { ...subject, variant, scenarioOf: (seed: Seed) => cycle[numberOf(seed) % cycle.length]! };
 
   const draw = (seed: Seed, guidance?: Guidance): DrawnTest => {
     let drawn: DrawnTest | undefined;
     for (let attempt = 1; attempt <= TRIES; attempt++)
       try {
-        drawn = drawRun(source, seed, `${name}/${attempt}`, guidance);
+        drawn = drawRun(source, seed, attempt, guidance);
         // Options are avoided by drawing again.
         const avoided = guidance?.avoided[drawn.spec.nodes === 1 ? 'single' : 'cluster'];
         if (!drawn.parts.ingredients.some((one) => typeOf(one) === 'option' && avoided?.has(one))) break;

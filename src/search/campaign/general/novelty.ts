@@ -1,12 +1,16 @@
 import { mix, nameHash } from '../../../core/coverage/feature-hash.ts';
 import { isOfRecovery } from '../../../core/world/recovery-steps.ts';
 import type { RunReport, RunSummary } from '../chunk.ts';
+import type { Learned } from '../learned/learned.ts';
 
 /** Beyond this number, every unknown behaviour counts as new. */
 const MAX_REMEMBERED = 100_000;
 
-/** The recent runs are this share of all runs, and at least `least`. */
-const RECENT = { share: 1 / 3, least: 10 };
+/** The recent runs are this share of all runs, within these limits. */
+const RECENT = { share: 1 / 3, least: 10, most: 5_000 };
+
+/** The runs with a behaviour are counted up to this number. */
+const MAX_COUNT = 11;
 
 /** A campaign has stopped making progress if its recent runs have added at most this share of its behaviours. */
 const NEGLIGIBLE = 0.02;
@@ -19,39 +23,67 @@ export interface Growth {
   readonly hasLevelledOff: boolean;
 }
 
-/** Tracks the behaviours that a general campaign has seen: log messages, errors, sites, crashes at sites, and anomalies. */
-export class Novelty {
-  private readonly seen = new Set<number>();
-  /** The number of behaviours after each run. */
-  private readonly totals: number[] = [];
-  /** Few runs inject faults at sites, so the recent runs may lack them although many sites are untried. */
-  private hasUntriedSites = true;
+type Novelties = Pick<RunSummary, 'newBehaviours' | 'rareBehaviours' | 'rareErrors' | 'hasNewSites'>;
 
-  /** The behaviours of a run that no earlier run has shown. */
-  newIn({ behaviours = [], sites, line }: RunReport): Pick<RunSummary, 'newBehaviours' | 'hasNewSites'> {
-    const isNew = (hash: number) => !this.seen.has(hash);
+/** Tracks the behaviours that a series of general campaigns has seen: log messages, errors, sites, crashes at sites, and anomalies. */
+export class Novelty {
+  runs: number;
+  /** The number of runs with each behaviour, up to `MAX_COUNT`. */
+  private readonly counts: Map<number, number>;
+  /** The number of behaviours after each of the latest runs. */
+  private readonly totals: number[];
+  /** Few runs inject faults at sites, so the recent runs may lack them although many sites are untried. */
+  private hasUntriedSites: boolean;
+
+  constructor(earlier?: Learned['novelty']) {
+    this.runs = earlier?.runs ?? 0;
+    this.counts = new Map(earlier?.counts);
+    this.totals = [...(earlier?.totals ?? [])];
+    this.hasUntriedSites = earlier?.hasUntriedSites ?? true;
+  }
+
+  get learned(): Learned['novelty'] {
+    const { runs, hasUntriedSites } = this;
+    return { runs, counts: [...this.counts], totals: this.totals.slice(-RECENT.most - 1), hasUntriedSites };
+  }
+
+  /** The number of runs with a behaviour; infinite if it is too common to be counted. */
+  countOf(hash: number): number {
+    const count = this.counts.get(hash) ?? 0;
+    return count < MAX_COUNT ? count : Number.POSITIVE_INFINITY;
+  }
+
+  /** The behaviours of a run that no earlier run has shown, or only a few. */
+  newIn({ behaviours = [], errors = [], sites, line }: RunReport): Novelties {
+    const isNew = (hash: number) => !this.counts.has(hash);
+    const isCounted = (hash: number) => Number.isFinite(this.countOf(hash));
     const atSites = sites?.flatMap(({ site, trials: [kills, losses] }) => {
       if (isOfRecovery(site)) return [];
       const hash = [...site.id].reduce((sum, char) => mix(sum, char.charCodeAt(0)), 0);
       return kills || losses ? [hash, mix(hash, 1)] : [hash];
     });
     const all = new Set([...behaviours, ...(atSites ?? []), ...(line.kinds ?? []).map(nameHash)]);
-    return { newBehaviours: [...all].filter(isNew), hasNewSites: atSites?.some(isNew) };
+    return {
+      newBehaviours: [...all].filter(isNew),
+      rareBehaviours: [...all].filter((hash) => !isNew(hash) && isCounted(hash)),
+      rareErrors: errors.map(({ hash }) => hash).filter(isCounted),
+      hasNewSites: atSites?.some(isNew),
+    };
   }
 
-  add({ newBehaviours, hasNewSites, parts }: RunSummary): void {
+  add({ newBehaviours, rareBehaviours = [], hasNewSites, parts }: RunSummary): void {
     if (newBehaviours === undefined) return;
-    for (const hash of newBehaviours) if (this.seen.size < MAX_REMEMBERED) this.seen.add(hash);
+    this.runs++;
+    for (const hash of [...newBehaviours, ...rareBehaviours])
+      if (this.counts.has(hash) || this.counts.size < MAX_REMEMBERED)
+        this.counts.set(hash, (this.counts.get(hash) ?? 0) + 1);
     this.totals.push((this.totals.at(-1) ?? 0) + newBehaviours.length);
     if (hasNewSites || parts?.scenario === 'sites') this.hasUntriedSites = hasNewSites === true;
   }
 
   get growth(): Growth {
-    const { totals } = this;
-    const recentRuns = Math.min(
-      totals.length,
-      Math.max(RECENT.least, Math.floor(RECENT.share * totals.length)),
-    );
+    const { totals, runs } = this;
+    const recentRuns = Math.min(runs, RECENT.most, Math.max(RECENT.least, Math.floor(RECENT.share * runs)));
     const behaviours = totals.at(-1) ?? 0;
     const recentlyNew = behaviours - (totals.at(-1 - recentRuns) ?? 0);
     const hasLevelledOff = !this.hasUntriedSites && behaviours > 0 && recentlyNew <= NEGLIGIBLE * behaviours;

@@ -1,7 +1,8 @@
 // The plan of the general campaign: how a seed becomes a run.
+import { createHash } from 'node:crypto';
 import { MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
 import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
-import type { DrawnTest, Guidance } from '../../../core/spec/campaign/campaign.ts';
+import type { DrawInputs, DrawnTest, Guidance, RareRun } from '../../../core/spec/campaign/campaign.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
@@ -38,25 +39,45 @@ export interface Source extends Subject {
   readonly probe: FailoverProbe;
   /** The campaign's first seed, from which its shared boots derive. */
   readonly firstSeed: Seed;
+  /** The parameters of its variant, as JSON. */
+  readonly variant: string;
   readonly scenarioOf: (seed: Seed) => Scenario;
 }
 
-/**
- * Draws a run as an ordinary spec, which replays without the campaign. `stream` names its random numbers. Throws a `UsageError` if the
- * system rejects the spec.
- */
-export function drawRun(source: Source, seed: Seed, stream: string, guidance?: Guidance): DrawnTest {
+/** The most runs of a scenario that follow a rare run, as a share. */
+const MAX_FOLLOW_UPS = 1 / 3;
+
+/** Draws a run as an ordinary spec, which replays without the campaign. Throws a `UsageError` if the system rejects the spec. */
+export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: Guidance): DrawnTest {
   const { deployment, sizes, registry, given, probe, upgradeFrom } = source;
   const { spec: usual, system, workload } = source.test;
-  const random = randomOf(seed).fork(stream);
+  const streamOf = (run: Pick<DrawInputs, 'workload' | 'attempt'>) =>
+    `general/${run.workload}/${source.variant}/${run.attempt}`;
+  const fresh = randomOf(seed).fork(streamOf({ workload: usual.workload, attempt }));
 
   // 1. The scenario. The scheduler chooses it by choosing the seed.
   const scenario = source.scenarioOf(seed);
   const isSwarm = scenario.name === SWARM;
-  const isSurvey = isSwarm && (guidance?.pendingFaults.size ?? 0) > 0;
   const hasFaults = isSwarm || scenario.draw !== undefined;
-  // Successive runs of a scenario take its alternatives in turn.
-  const turn = guidance ? (guidance.scenarioRuns.get(scenario.name) ?? 0) : random.fork('turn').uint32();
+  const variant = createHash('sha256').update(source.variant).digest('hex').slice(0, 8);
+  const rare = (guidance?.rareRuns ?? []).filter(
+    (run) => run.scenario === scenario.name && run.inputs.variant === variant,
+  );
+  // A follow-up has the inputs of a rare run, and so its size, settings and faults. Only the draws from `fresh` differ.
+  const followed = drawFollowed(rare, fresh.fork('follow'));
+  const inputs: DrawInputs = followed ?? {
+    variant,
+    workload: usual.workload,
+    seed,
+    attempt,
+    // Successive runs of a scenario take its alternatives in turn.
+    turn: guidance ? (guidance.scenarioRuns.get(scenario.name) ?? 0) : fresh.fork('turn').uint32(),
+    ...(isSwarm && guidance?.pendingFaults.size ? { pending: [...guidance.pendingFaults] } : {}),
+  };
+  const { turn, pending = [] } = inputs;
+  const stream = streamOf(inputs);
+  const random = randomOf(inputs.seed).fork(stream);
+  const isSurvey = pending.length > 0;
   const isFirstTry = guidance !== undefined && turn < (scenario.firstRuns ?? 0);
 
   // 2. The cluster size. Small clusters are cheapest, and a single node has no peers that hide a loss.
@@ -66,10 +87,15 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
     : clusters.length === 0;
   // The runs of a slow server share a snapshot, so all that precedes the workload comes from their common boot seed.
   const bootName = `${stream}/${isTiny ? 'single' : 'cluster'}`;
-  const bootNumber = guidance?.bootOf?.(bootName);
-  const bootSeed = bootNumber === undefined ? undefined : `${source.firstSeed}-boot-${bootNumber + 1}`;
+  const bootNumber = followed ? followed.boot?.number : guidance?.bootOf?.(bootName);
+  const bootSeed =
+    bootNumber === undefined
+      ? undefined
+      : (followed?.boot?.seed ?? `${source.firstSeed}-boot-${bootNumber + 1}`);
   const isShared = bootSeed !== undefined || system.slowStart === true;
-  const boot = randomOf(bootSeed ?? bootSeedOf({ ...source.test, spec: { ...usual, seed } })).fork(bootName);
+  const boot = randomOf(
+    bootSeed ?? bootSeedOf({ ...source.test, spec: { ...usual, seed: inputs.seed } }),
+  ).fork(bootName);
   const sizing = boot.fork('nodes');
   const [smallest, ...larger] = isTiny ? tiny : clusters;
   const staysSmall = isShared ? bootNumber === 0 : isFirstTry || scenario.isLocal;
@@ -84,7 +110,7 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
   const nodes = chosen ? random.fork('nodes').pick(chosen) : sizing.pick(isLarger ? weighted : [smallest!]);
   // The survey tries even the fault types that trigger a known failure.
   const suspects = [...(guidance?.avoided[nodes === 1 ? 'single' : 'cluster'] ?? [])];
-  const avoided = new Map(suspects.filter(([name]) => !isSurvey || isNarrow(name)));
+  const avoided = new Map(suspects.filter(([name]) => !isSurvey || isNarrow(name) || followed));
 
   // 3. The server's settings. With the default size of its log, a server never sends a snapshot to a lagging node.
   const mayLag = isCluster(nodes) && hasFaults && !system.slowStart;
@@ -103,15 +129,19 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
       ? probe.drawPace(random.fork('pace'))
       : { failover: isCluster(nodes) ? probe.time : probe.estimate };
   const run = { test, deployment, sizes, upgradeFrom, nodes, slowness, ...pace, mayLag, isSurvey, isShared };
-  const load = drawLoad(scenario, run, random.fork('load'));
+  const load = drawLoad(scenario, run, fresh.fork('load'));
   const shapes = scenario.keepsShape
     ? {}
     : { ...workload.shapes, ...(scenario.failovers && workload.sparseShapes) };
   const idle = scenario.idleSeconds ? logScale(random.fork('idle'), ...scenario.idleSeconds) * SECOND : 0;
 
   // 5. The faults.
-  const setting = { ...run, timeLimit: load.timeLimit, model: usual.model, idle, turn, avoided };
-  const faults = drawFaults(scenario, { ...setting, random: random.fork('faults') }, probe, guidance);
+  const failover = Math.round(run.failover * (followed ? logScale(fresh.fork('timing'), 70, 140) / 100 : 1));
+  const setting = { ...run, failover, timeLimit: load.timeLimit, model: usual.model, idle, turn, avoided };
+  const faults = drawFaults(scenario, { ...setting, random: random.fork('faults') }, probe, {
+    pending,
+    isFirstTry,
+  });
   const types = [...faults.keys()].map(({ type }) => type);
   const hasOwnFaults = types.includes(scenario);
   // Peers that back off exponentially may retry only after a second absence. Replicas that differ get `MAX_OUTAGE` anyway.
@@ -134,7 +164,10 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
       system: usual.system,
       systemParameters,
       workload: usual.workload,
-      workloadParameters: drawValues(shapes, random.fork('shape')),
+      workloadParameters: drawValues(
+        shapes,
+        (inputs.workload === usual.workload ? random : fresh).fork('shape'),
+      ),
       nemeses: [...faults.values()].flat(),
       beyondModel: hasOwnFaults && scenario.beyondModel === true,
       ...(hasOwnFaults && scenario.name === UPGRADES && { upgradeFrom }),
@@ -162,8 +195,17 @@ export function drawRun(source: Source, seed: Seed, stream: string, guidance?: G
     ingredients,
     ...(bootSeed && { boot: bootName }),
     ...(omitted.length > 0 && { avoided: Object.fromEntries(omitted) }),
+    inputs: { ...inputs, ...(bootSeed && { boot: { seed: bootSeed, number: bootNumber! } }) },
+    ...(followed && { isFollowUp: true as const }),
   };
   return { ...drawn, parts, isSuitable: omitted.length === avoided.size && (hasOwnFaults || !scenario.draw) };
+}
+
+/** Step 1: the rare run to follow, if any. A single run with the full weight gets the largest share. */
+function drawFollowed(rare: readonly RareRun[], random: RandomStream): DrawInputs | undefined {
+  const total = rare.reduce((sum, { weight }) => sum + weight, 0);
+  let left = (random.float() * Math.max(1, total)) / MAX_FOLLOW_UPS;
+  return rare.find(({ weight }) => (left -= weight) < 0)?.inputs;
 }
 
 interface LoadSetting extends Subject, Pick<FaultSetting, 'nodes' | 'slowness' | 'failover' | 'isShared'> {
@@ -225,17 +267,22 @@ function drawLoad(scenario: Scenario, run: LoadSetting, random: RandomStream) {
 }
 
 /** Step 5: the faults of the scenario, then those that the survey still needs, and then a random set of fault types. */
-function drawFaults(scenario: Scenario, setting: FaultSetting, probe: FailoverProbe, guidance?: Guidance) {
-  const { random, timeLimit, turn } = setting;
+function drawFaults(
+  scenario: Scenario,
+  setting: FaultSetting,
+  probe: FailoverProbe,
+  { pending, isFirstTry }: { readonly pending: readonly string[]; readonly isFirstTry: boolean },
+) {
+  const { random, timeLimit } = setting;
   const faults = new Map<PlannedFault, NemesisSpec[]>();
   const own = nemesesOf(scenario, setting);
   if (own.length > 0) faults.set({ name: scenario.name, type: scenario, role: undefined }, own);
 
   const isSwarm = scenario.name === SWARM;
-  const pending = isSwarm && guidance?.pendingFaults.size ? guidance.pendingFaults : undefined;
-  const surveyed = pending ? onEachRole(FAULT_TYPES, setting).filter(({ name }) => pending.has(name)) : [];
+  const surveyed =
+    pending.length > 0 ? onEachRole(FAULT_TYPES, setting).filter(({ name }) => pending.includes(name)) : [];
   // An aimed nemesis also needs runs with only the types that it favours.
-  const isUndisturbed = (guidance && turn < (scenario.firstRuns ?? 0)) || random.chance(2 / 5);
+  const isUndisturbed = isFirstTry || random.chance(2 / 5);
   const intensity = isSwarm ? 1 : isUndisturbed ? 0 : 1 / 2;
   const swarm = random
     .shuffle(FAULT_TYPES)

@@ -41,10 +41,14 @@ export interface ScenarioRuns {
   readonly runs: number;
 }
 
-/** Chooses the next run of the survey from `all`, which are in the scheduler's order. Returns undefined if the survey is over. */
+/**
+ * Chooses the next run of the survey from `all`, which are in the scheduler's order. Returns undefined if the survey is over. A campaign
+ * with a predecessor has a short survey.
+ */
 export function nextInSurvey<T extends ScenarioRuns>(
   all: readonly T[],
   pendingFaults: ReadonlySet<string>,
+  isShort = false,
 ): T | undefined {
   const named = (name: string) => all.filter(({ scenario }) => scenario === name);
   // Swarms take the tests in turn, and the other scenarios keep to the tests that notice most.
@@ -57,24 +61,32 @@ export function nextInSurvey<T extends ScenarioRuns>(
       .map((step) => (step === SWARM ? swarms[0] : best(named(step))))
       .find((due) => due !== undefined);
   const isUntested = ({ test }: T) => runsIn(all.filter((other) => other.test === test)) === 0;
-  const next =
-    firstDue(OPENING) ??
-    [...named(FAILOVERS), ...swarms].find(isUntested) ??
-    firstDue(AIMED) ??
-    // The bound ends the survey even if no draw can inject some fault.
-    swarms.find(
-      ({ test: { faults = [] }, runs }) =>
-        runs < faults.length && faults.some((name) => pendingFaults.has(name)),
-    ) ??
-    named(FAILOVERS).find(({ runs }) => runs === 0) ??
-    firstDue(CLOSING);
+  // The bound ends the survey even if no draw can inject some fault.
+  const hasPendingFault = ({ scenario, test: { faults = [] }, runs }: T) =>
+    scenario === SWARM && runs < faults.length && faults.some((name) => pendingFaults.has(name));
+  // A short survey gives each fault, scenario and test one run. The scheduler's order puts first what earlier campaigns have tested least.
+  const isDueOnce = (one: T) =>
+    hasPendingFault(one) ||
+    ([...OPENING, ...AIMED].includes(one.scenario) && (isUntested(one) || runsIn(named(one.scenario)) === 0));
+  const next = isShort
+    ? all.find(isDueOnce)
+    : (firstDue(OPENING) ??
+      [...named(FAILOVERS), ...swarms].find(isUntested) ??
+      firstDue(AIMED) ??
+      swarms.find(hasPendingFault) ??
+      named(FAILOVERS).find(({ runs }) => runs === 0) ??
+      firstDue(CLOSING));
   // A user who names the previous release cares most about upgrades, so they get every second run.
   const upgrades = named(UPGRADES);
   return next && 2 * runsIn(upgrades) <= runsIn(all) ? (best(upgrades) ?? next) : next;
 }
 
 /** Estimates how many more runs the survey needs until every scenario, test and fault has had its turn. */
-export function runsLeftInSurvey(all: readonly ScenarioRuns[], pendingFaults: readonly string[]): number {
+export function runsLeftInSurvey(
+  all: readonly ScenarioRuns[],
+  pendingFaults: readonly string[],
+  isShort = false,
+): number {
   const future = all.map((one) => ({ ...one }));
   let pending = [...new Set(pendingFaults)];
   const isWaiting = ({ test, scenario }: ScenarioRuns) =>
@@ -82,7 +94,7 @@ export function runsLeftInSurvey(all: readonly ScenarioRuns[], pendingFaults: re
     ([...OPENING, ...AIMED].includes(scenario) &&
       runsIn(future.filter((other) => other.scenario === scenario)) === 0);
   for (let runs = 0; ; runs++) {
-    const next = nextInSurvey(future, new Set(pending));
+    const next = nextInSurvey(future, new Set(pending), isShort);
     if (next === undefined || (pending.length === 0 && !future.some(isWaiting))) return runs;
     next.runs++;
     if (next.scenario === SWARM) pending = pending.slice(FAULTS_PER_RUN);

@@ -8,7 +8,7 @@ import { withoutSecrets, withSecretParameters } from '../../../core/spec/secret-
 import { NOT_STORED } from '../../../core/spec/secrets.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
-import { MAX_BEHAVIOURS } from '../../../run/judging/behaviours.ts';
+import { MAX_BEHAVIOURS, MAX_ERRORS } from '../../../run/judging/behaviours.ts';
 import { CPU_PHASES } from '../../../run/perform/cpu/cpu-profile.ts';
 import type { StoppedRun } from '../../../run/pool/run-task.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
@@ -103,6 +103,7 @@ const chunkSchema = z.object({
     .optional(),
   crashLimit: z.int().min(1).optional(),
   maxTime: amount.optional(),
+  costLimit: z.object({ total: amount, perSecond: amount }).optional(),
   trial: z.int().min(1).optional(),
   sender: text.optional(),
   code: text.optional(),
@@ -189,6 +190,12 @@ const answerSchema = z.union([
           .optional(),
         sites: z.array(siteVisitSchema).readonly().optional(),
         behaviours: z.array(z.int()).max(MAX_BEHAVIOURS).readonly().optional(),
+        errors: z
+          .array(z.object({ hash: z.int(), source: z.enum(['server', 'client']), text }))
+          .max(MAX_ERRORS)
+          .readonly()
+          .optional(),
+        timeLimit: amount.optional(),
         logs: z.record(z.string(), z.string()).optional(),
         hasWhole: z.boolean(),
       }),

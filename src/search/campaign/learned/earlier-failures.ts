@@ -1,0 +1,92 @@
+import { join } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { parseSpec } from '../../../core/spec/file/read-spec.ts';
+import { resolveSpec } from '../../../core/spec/resolve.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import { registryWith } from '../../../run/user-files/registry-with.ts';
+import { textIn } from '../../../store/plain-file.ts';
+import { SPEC_FILE } from '../../../store/run-folder.ts';
+import type { Store } from '../../../store/store.ts';
+import type { Finding, Reduction } from '../../findings/finding.ts';
+import type { Findings } from '../../findings/findings.ts';
+import { buildId } from '../build.ts';
+import type { RunSummary } from '../chunk.ts';
+import type { Learned } from './learned.ts';
+
+/** The most failures that are passed on. */
+const MAX_FAILURES = 20;
+
+export type EarlierFailure = Learned['failures'][number];
+
+/**
+ * The violations of earlier campaigns, which a campaign replays before its own runs. Its seeds are new, so it could otherwise miss a
+ * rare bug that nobody has fixed, and pass.
+ */
+export class EarlierFailures {
+  private readonly store: Store;
+  private readonly findings: Findings;
+  private readonly all: readonly EarlierFailure[];
+  private readonly waiting: EarlierFailure[];
+  /** The IDs of the failures whose replays have had a result. */
+  private readonly settled = new Set<string>();
+
+  constructor(store: Store, findings: Findings, failures: readonly EarlierFailure[]) {
+    this.store = store;
+    this.findings = findings;
+    this.all = failures;
+    this.waiting = [...failures];
+  }
+
+  /** Removes the next failure that needs a replay. A failure that has already shown again needs none. */
+  take(): EarlierFailure | undefined {
+    const { findings, waiting } = this;
+    while (waiting[0] && findings.of(waiting[0].id)) waiting.shift();
+    return waiting.shift();
+  }
+
+  /** Resolves to undefined if the system no longer permits the run. */
+  async specOf({ spec }: EarlierFailure): Promise<TestSpec | undefined> {
+    try {
+      const { data } = parseSpec(spec, join(this.store.folderOf('earlier'), SPEC_FILE));
+      const { system = '', seed = 0 } = data;
+      return resolveSpec({ ...data, system, seed }, await registryWith(data)).spec;
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      return undefined;
+    }
+  }
+
+  /** Notes that a replay has passed, or is a finding of this campaign. */
+  settle({ id }: EarlierFailure): void {
+    this.settled.add(id);
+  }
+
+  /** The failures to pass on: those of this campaign, and those among `stored` that it has not settled. */
+  learned(stored: readonly EarlierFailure[]): EarlierFailure[] {
+    const { findings, settled } = this;
+    const own = findings.all
+      .filter(({ valid, status }) => valid === false && status === 'new')
+      .flatMap((finding) => this.failureOf(finding) ?? []);
+    const open = stored.filter(({ id }) => !settled.has(id) && !findings.of(id));
+    return [...own, ...open].slice(0, MAX_FAILURES);
+  }
+
+  private failureOf({ id, smallest, fastest }: Finding): EarlierFailure | undefined {
+    const spec = smallest && textIn(join(this.store.folderOf(smallest), SPEC_FILE));
+    // A native failure may depend on real threads.
+    if (!spec || fastest.native?.notReproduced !== undefined) return undefined;
+    const { scenario, inputs } = fastest.parts ?? {};
+    const origin = inputs ? { scenario: scenario!, inputs } : this.all.find((one) => one.id === id)?.origin;
+    const reduction = this.findings.reductions.values().find(({ run }) => run === smallest);
+    const { original: _, fingerprint, ...kept } = reduction ?? {};
+    const reduced = fingerprint &&
+      !reduction?.isUnfinished && { build: buildId(), fingerprint, reduction: kept };
+    return { id, testId: fastest.testId, spec, origin, ...(reduced && { reduced }) };
+  }
+}
+
+/** The earlier reduction of a failure, if its replay was the very same run. */
+export function reductionFor({ reduced }: EarlierFailure, replay: RunSummary): Reduction | undefined {
+  if (reduced?.build !== buildId() || reduced.fingerprint !== replay.fingerprint) return undefined;
+  return { ...(reduced.reduction as Reduction), fingerprint: reduced.fingerprint, trials: 0, took: 0 };
+}

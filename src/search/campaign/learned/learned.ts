@@ -1,0 +1,82 @@
+// The knowledge that a series of general campaigns passes on: `learned/campaigns/SERIES.json` in the store.
+import * as z from 'zod';
+import { LearnedFile } from '../../../store/learned-file.ts';
+
+const count = z.int().min(0);
+const names = z.array(z.string()).readonly();
+const hashes = z.array(z.int()).readonly();
+const counts = z.record(z.string(), count).readonly();
+
+const inputs = z.object({
+  variant: z.string(),
+  workload: z.string(),
+  seed: z.union([z.number(), z.string()]),
+  attempt: count,
+  turn: count,
+  pending: names.optional(),
+  boot: z.object({ seed: z.string(), number: count }).optional(),
+});
+
+const schema = z.object({
+  campaigns: count,
+  nextSeed: z.int().min(1),
+  /** The ms that each scenario has had, by test ID. */
+  costs: z.record(z.string(), counts),
+  /** See `DrawTally`. */
+  draws: z.object({ scenarioRuns: counts, runsWith: counts, surveyed: names }),
+  /** See `Novelty`. */
+  novelty: z.object({
+    runs: count,
+    counts: z.array(z.tuple([z.int(), count])),
+    totals: z.array(count),
+    hasUntriedSites: z.boolean(),
+  }),
+  rareRuns: z.array(
+    z.object({
+      scenario: z.string(),
+      inputs,
+      /** Its behaviours that may be rare. */
+      errors: hashes,
+      others: hashes,
+      followUps: count,
+      hasFailed: z.literal(true).optional(),
+    }),
+  ),
+  /** The samples of `Avoidance`. */
+  recentRuns: z.array(
+    z.object({
+      ingredients: names,
+      avoided: z.record(z.string(), z.string()).readonly().optional(),
+      took: z.number(),
+      /** Its crashes and outages. */
+      causes: z.array(z.object({ id: z.string(), subject: z.string(), symptom: z.string(), faults: names })),
+      /** Whether its causes list the faults that preceded them. */
+      listsFaults: z.boolean(),
+    }),
+  ),
+  /** The violations that were neither accepted nor seen to be fixed. */
+  failures: z.array(
+    z.object({
+      /** The ID of the finding. */
+      id: z.string(),
+      testId: z.string(),
+      /** The spec file of its smallest run. */
+      spec: z.string(),
+      /** The draw that first showed it. */
+      origin: z.object({ scenario: z.string(), inputs }).optional(),
+      /** The `Reduction` that led to that run. It holds only for this build of Momus, and while the run has this fingerprint. */
+      reduced: z.object({ build: z.string(), fingerprint: z.string(), reduction: z.unknown() }).optional(),
+    }),
+  ),
+});
+
+export type Learned = Readonly<z.infer<typeof schema>>;
+
+export function learnedFile(store: string, series: string): LearnedFile<Learned> {
+  return new LearnedFile(store, `campaigns/${series}`, schema);
+}
+
+/** Returns undefined before the first campaign of a series. Throws a `UsageError` if the file is damaged or from a newer release. */
+export function readLearned(store: string, series: string): Learned | undefined {
+  return learnedFile(store, series).read();
+}

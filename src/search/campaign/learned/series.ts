@@ -1,0 +1,66 @@
+import type { Campaign } from '../../../core/spec/campaign/campaign.ts';
+import type { LearnedFile } from '../../../store/learned-file.ts';
+import type { SeriesFacts } from '../campaign-state.ts';
+import type { RunSummary } from '../chunk.ts';
+import type { Gap } from '../general/gaps.ts';
+import type { Scheduler } from '../scheduler.ts';
+import type { Tally } from '../tally.ts';
+import type { EarlierFailures } from './earlier-failures.ts';
+import { type Learned, learnedFile } from './learned.ts';
+
+/** Connects a general campaign with its predecessors and its successor. */
+export class Series {
+  /** Undefined for the first campaign. */
+  readonly earlier: Learned | undefined;
+  private readonly file: LearnedFile<Learned>;
+  private nextSeed = 1;
+
+  /** Throws a `UsageError` if the file of the series is damaged or from a newer release. */
+  constructor(store: string, { series }: Pick<Campaign, 'series'>) {
+    this.file = learnedFile(store, series!);
+    this.earlier = this.file.read();
+  }
+
+  add({ seed }: RunSummary): void {
+    if (typeof seed === 'number') this.nextSeed = Math.max(this.nextSeed, seed + 1);
+  }
+
+  /** Passes on the knowledge of a campaign that has ended. An interrupted campaign does so after it is resumed, so no run counts twice. */
+  save(tally: Tally, scheduler: Scheduler, failures: EarlierFailures): void {
+    // Another campaign of the series may have ended meanwhile. Its failures and seeds must not get lost.
+    const latest = this.file.read();
+    const [struck] = tally.coverage.struck.values();
+    this.file.write({
+      campaigns: (this.earlier?.campaigns ?? 0) + 1,
+      nextSeed: Math.max(this.nextSeed, latest?.nextSeed ?? 1),
+      costs: scheduler.learned,
+      draws: tally.draws.learnedIn(tally.plan!, struck),
+      novelty: tally.novelty.learned,
+      rareRuns: tally.rareRuns.learned,
+      recentRuns: tally.avoidance.learned,
+      failures: failures.learned(latest?.failures ?? []),
+    });
+  }
+
+  /** Undefined for the first campaign. */
+  factsOf({ novelty, draws, plan, coverage, specs }: Tally): SeriesFacts | undefined {
+    const { earlier } = this;
+    if (earlier === undefined) return undefined;
+    const hasRun = (id: string) => Object.values(earlier.costs[id] ?? {}).some((cost) => cost > 0);
+    const isClosed = ({ name, fault, isSize }: Gap) =>
+      fault
+        ? draws.surveyedEarlier.has(fault.name)
+        : !isSize && [...specs].every(([id, { workload }]) => !name.endsWith(`/${workload}`) || hasRun(id));
+    const rarest = draws.rarestIn(plan!);
+    return {
+      campaigns: earlier.campaigns + 1,
+      runs: novelty.runs,
+      growth: novelty.growth,
+      rarest: rarest && { fault: rarest.fault.name, runs: rarest.runs },
+      closedGaps: coverage
+        .gaps()
+        .filter(isClosed)
+        .map(({ name }) => name),
+    };
+  }
+}

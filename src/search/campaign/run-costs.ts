@@ -1,0 +1,34 @@
+import { SECOND } from '../../core/world/nanos.ts';
+import type { CostLimit } from '../../run/pool/cost-limit.ts';
+import type { RunSummary } from './chunk.ts';
+
+/** The limits, as multiples of the median run and of the real time that a run should not exceed. */
+const FACTOR = { total: 6, perSecond: 4, maxTime: 2 };
+
+/** No run is stopped sooner, in ms. */
+const MIN_TOTAL = 30_000;
+
+/** The number of recent runs that the medians need, and that they use. */
+const PEERS = { least: 3, most: 100 };
+
+/** The costs of a general campaign's recent runs, by which it recognizes a run that would use up its time. */
+export class RunCosts {
+  private readonly recent: CostLimit[] = [];
+
+  add({ took, nanos, native }: RunSummary): void {
+    if (!took || nanos === 0 || native !== undefined) return;
+    this.recent.push({ total: took, perSecond: (took * SECOND) / nanos });
+    if (this.recent.length > PEERS.most) this.recent.shift();
+  }
+
+  /** The limit for a run with this `Chunk.maxTime`. Undefined until enough runs have finished. */
+  limitFor(maxTime: number): CostLimit | undefined {
+    if (this.recent.length < PEERS.least) return undefined;
+    const limitOf = (part: keyof CostLimit) =>
+      FACTOR[part] * this.recent.map((cost) => cost[part]).sort((a, b) => a - b)[this.recent.length >> 1]!;
+    return {
+      total: Math.max(MIN_TOTAL, FACTOR.maxTime * maxTime, limitOf('total')),
+      perSecond: limitOf('perSecond'),
+    };
+  }
+}

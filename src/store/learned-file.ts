@@ -1,0 +1,51 @@
+import { dirname, join } from 'node:path';
+import type * as z from 'zod';
+import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
+import { UsageError } from '../core/errors/usage-error.ts';
+import { writeAtomically } from './atomic-write.ts';
+import { makeFolders } from './make-folders.ts';
+import { textIn } from './plain-file.ts';
+import { withStoreErrors } from './store-error.ts';
+
+/** The directory in a store whose files carry over from one campaign to the next. */
+export const LEARNED = 'learned';
+
+/** A JSON file in that directory. */
+export class LearnedFile<Data extends object> {
+  readonly path: string;
+  private readonly store: string;
+  private readonly schema: z.ZodType<Data>;
+
+  /** `name` is a relative path without the extension. */
+  constructor(store: string, name: string, schema: z.ZodType<Data>) {
+    this.store = store;
+    this.schema = schema;
+    this.path = join(store, LEARNED, `${name}.json`);
+  }
+
+  /** Returns undefined if the file is missing. Throws a `UsageError` if it is damaged or from a newer release. */
+  read(path = this.path): Data | undefined {
+    const text = textIn(path);
+    if (text === undefined) return undefined;
+    const json = parseJson(text);
+    const { data } = this.schema.safeParse(json);
+    const problem = newerVersionError('campaign', json) ?? (data === undefined && 'the file is damaged');
+    if (problem) throw new UsageError(`${path}: ${problem}; delete it, and a campaign will write it again`);
+    return data;
+  }
+
+  write(data: Data): void {
+    withStoreErrors(this.store, () => {
+      makeFolders(dirname(this.path));
+      writeAtomically(this.path, `${JSON.stringify({ ...versionOf('campaign'), ...data })}\n`);
+    });
+  }
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text.replace(/^\uFEFF/, ''));
+  } catch {
+    return undefined;
+  }
+}

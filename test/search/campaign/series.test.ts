@@ -1,0 +1,222 @@
+// @module-tag slow
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
+import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
+import { resolveStoredSpec } from '../../../src/run/stored-runs/resolve-stored-spec.ts';
+import type { Chunk, RunReport } from '../../../src/search/campaign/chunk.ts';
+import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
+import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
+import { Store } from '../../../src/store/store.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+import { fakeExecutor, hitsOf, report } from './fake-executor.ts';
+
+const temporary = temporaryFolder();
+
+interface Night {
+  readonly runs: number;
+  readonly flags?: object | undefined;
+  /** The anomaly of a run, if it fails. */
+  readonly fails?: (spec: TestSpec) => string | undefined;
+  /** Changes the report of the nth run. */
+  readonly reports?: (n: number, spec: TestSpec) => Partial<RunReport> | undefined;
+  readonly interruptsAt?: number;
+}
+
+/** Returns a function that runs the next campaign of a cluster that is never started. */
+function seriesIn(name: string) {
+  const [system, store] = [temporary(`${name}.mjs`), new Store(temporary(name))];
+  store.prepare();
+  writeFileSync(
+    system,
+    `export const system = {
+      name: 'kv', about: 'a store', worlds: ['virtual'],
+      assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+      guarantees: { safety: ['linearizable'], liveness: ['progress'] },
+      serves: { register: ['read', 'write'], set: ['add', 'read'] },
+      parameters: { password: { type: 'text', default: '', about: 'a secret' } },
+      deploy: () => ({
+        nodes: { default: 3, min: 3, max: 7 },
+        startsWithin: 1e9,
+        processes: () => [{ name: 'server', command: ['sh'] }],
+        ready: async () => true,
+        leads: async () => true,
+        newClient: () => ({}),
+      }),
+    };`,
+  );
+  const night = async ({ runs, flags, fails, reports, interruptsAt }: Night) => {
+    const campaign = await readGeneralCampaign(system, { store: store.folder, ...flags } as never);
+    const stop = { ...campaign.stop, runs };
+    const run = new CampaignRun({ ...campaign, stop }, store, false, undefined, { extension: 'add members' });
+    const chunks: Chunk[] = [];
+    const phases: string[] = [];
+    await run.perform({
+      ...fakeExecutor(() => undefined),
+      capacity: () => 1,
+      async perform(chunk) {
+        const { spec, seeds } = chunk;
+        const result = report(chunk, seeds[0]!, spec.seed === 'failover' ? undefined : fails?.(spec));
+        const line = { ...result.line, events: 1, failover: 2e9, struck: hitsOf(spec) };
+        if (spec.seed === 'failover') return [{ ...result, line }];
+        phases.push(run.phase);
+        if (chunks.push(chunk) === interruptsAt) run.interrupt();
+        return [{ ...result, line, took: 1_000, behaviours: [1], ...reports?.(chunks.length, spec) }];
+      },
+    });
+    const location = { store, momus: 'momus' };
+    const result = resultOf(run.state, location);
+    // The pages read the store.
+    const { verdict, leads, tested } = resultOf(
+      new WatchedCampaign(store.folder, campaign.name).poll(),
+      location,
+    );
+    expect(result).toMatchObject({ verdict, leads, tested });
+    return { ...result, run, chunks, phases, specs: chunks.map(({ spec }) => spec) };
+  };
+  return { night, store };
+}
+
+const runsIn = (phase: string, { phases }: { phases: string[] }) =>
+  phases.filter((one) => one === phase).length;
+
+const withError = (source: 'server' | 'client', hash: number, text: string) => ({
+  behaviours: [1, hash],
+  errors: [{ source, hash, text }],
+});
+
+test('the next campaign has new seeds and a shorter survey, which still tests every fault and workload', async () => {
+  const { night } = seriesIn('short');
+  const [first, second] = [await night({ runs: 30 }), await night({ runs: 30 })];
+  const seedsOf = ({ specs }: typeof first) => specs.map(({ seed }) => Number(seed));
+  expect(Math.min(...seedsOf(second))).toBeGreaterThan(Math.max(...seedsOf(first)));
+  expect(runsIn('survey', second)).toBeLessThan(runsIn('survey', first));
+  expect(second.run.tally.coverage.gaps()).toEqual([]);
+  expect(second.name).toBe(first.name);
+  expect(second.tested).toContain('with earlier campaigns: 60 runs in 2 campaigns');
+});
+
+test('campaigns that are each too short finish the survey together', async () => {
+  const { night } = seriesIn('together');
+  const advice: string[] = [];
+  for (let i = 0; i < 5; i++) advice.push((await night({ runs: 2 })).verdict.advice);
+  expect(advice[0]).toMatch(/^The campaign was too short/);
+  expect(advice.at(-1)).toMatch(/^The 5 campaigns so far were/);
+});
+
+test('behaviours of an earlier campaign are not new', async () => {
+  const { night } = seriesIn('behaviours');
+  const reports = (n: number) => ({ behaviours: [n] });
+  await night({ runs: 30, reports });
+  const { run } = await night({ runs: 30, reports });
+  expect(run.tally.novelty.growth).toMatchObject({ behaviours: 30, recentRuns: 20, recentlyNew: 0 });
+});
+
+test('other parameters, a fixed set of seeds and a deleted directory each start from nothing', async () => {
+  const { night, store } = seriesIn('apart');
+  await night({ runs: 3 });
+  const earlierOf = async (flags?: object) =>
+    (await night({ runs: 3, flags })).run.series?.earlier?.campaigns;
+  expect([await earlierOf({ nodes: '5' }), await earlierOf({ seeds: '3' })]).toEqual([undefined, undefined]);
+  expect(await earlierOf({ seed: '9000' })).toBe(1);
+  rmSync(join(store.folder, 'learned'), { recursive: true });
+  expect(await earlierOf()).toBeUndefined();
+});
+
+test('a resumed campaign keeps its seeds, and counts each run once', async () => {
+  const { night } = seriesIn('resumed');
+  await night({ runs: 10 });
+  await night({ runs: 10, interruptsAt: 4 });
+  const { run, tested } = await night({ runs: 10 });
+  expect(run.resumed).toBe(4);
+  expect(tested).toContain('with earlier campaigns: 20 runs in 2 campaigns');
+});
+
+test('a rare failure fails every campaign until it is fixed, and then gets follow-ups', async () => {
+  const { night } = seriesIn('failure');
+  const fails = ({ seed, workload }: TestSpec) =>
+    seed === failing && workload === 'set' ? 'lost' : undefined;
+  const probe = await seriesIn('probe').night({ runs: 12 });
+  const failing = probe.specs.findLast(({ workload }) => workload === 'set')!.seed;
+  const first = await night({ runs: 12, fails });
+  expect(first.verdict.advice).toMatch(/^Replay and fix it.* Run longer/);
+  for (const _ of [2, 3]) {
+    const { exitCode, counts, findings } = await night({ runs: 5, fails });
+    expect([exitCode, counts.valid, counts.recurrences]).toEqual([1, 5, 1]);
+    expect(findings.findings.map(({ id }) => id)).toEqual([first.findings.findings[0]!.id]);
+  }
+  const fixed = await night({ runs: 150 });
+  expect([fixed.exitCode, runsIn('replaying', fixed)]).toEqual([0, 1]);
+  expect(fixed.run.tally.draws.followUps).toBeGreaterThan(0);
+  expect(runsIn('replaying', await night({ runs: 1 }))).toBe(0);
+});
+
+test('a later campaign follows a run with a rare error, with its size and kinds of faults but other timings', async () => {
+  const { night, store } = seriesIn('follow');
+  let rare: TestSpec | undefined;
+  await night({
+    runs: 40,
+    reports(n, spec) {
+      if (rare !== undefined || n < 20 || spec.nemeses[0]?.name !== 'churn') return undefined;
+      rare = spec;
+      return withError('server', 2, 'error: odd');
+    },
+  });
+  const { run, specs, name } = await night({ runs: 400 });
+  const lines = readFileSync(join(store.folder, 'campaigns', name, 'runs.jsonl'), 'utf8')
+    .trim()
+    .split('\n');
+  const followUps = specs.filter((_, i) => lines[i]!.includes('"isFollowUp":true'));
+  const shapeOf = ({ nodes, nemeses, schedule }: TestSpec) => [
+    nodes,
+    schedule,
+    nemeses[0]!.name,
+    nemeses[0]!.parameters.kinds,
+  ];
+  expect(followUps.length).toBeGreaterThan(1);
+  expect(followUps.length).toBeLessThanOrEqual(6);
+  expect(run.tally.draws.followUps).toBe(followUps.length);
+  for (const spec of followUps) {
+    expect(shapeOf(spec)).toEqual(shapeOf(rare!));
+    expect(spec.nemeses).not.toEqual(rare!.nemeses);
+  }
+});
+
+test('the rarest errors are leads, each with a stored spec, and the campaign still passes', async () => {
+  const { night, store } = seriesIn('leads');
+  const { leads, exitCode, specs } = await night({
+    runs: 30,
+    reports(n) {
+      if (n === 7) return { ...withError('server', 2, 'error: once'), timeLimit: 1e9 };
+      if (n === 8 || n === 9) return withError('client', 3, 'twice');
+      return withError('server', 4, 'error: common');
+    },
+  });
+  expect(exitCode).toBe(0);
+  expect(leads.map(({ title, text }) => [title, text])).toEqual([
+    ['server error in 1 of 30 runs', 'error: once'],
+    ['client error in 2 of 30 runs', 'twice'],
+  ]);
+  const { spec } = await resolveStoredSpec(join(store.folderOf(leads[0]!.run), 'spec.yaml'));
+  expect(spec).toMatchObject({ seed: specs[6]!.seed, nemeses: specs[6]!.nemeses, timeLimit: 1e9 });
+});
+
+test('runs get a cost limit once they have peers', async () => {
+  const { chunks } = await seriesIn('costs').night({ runs: 5, flags: { budget: '5m' } });
+  const limit = { total: 60_000, perSecond: 2_000 };
+  expect(chunks.map(({ costLimit }) => costLimit)).toEqual([undefined, undefined, undefined, limit, limit]);
+});
+
+test('the directory holds no secret, and a damaged file is an error that names it', async () => {
+  const { night, store } = seriesIn('secret');
+  const flags = { param: ['password=hunter2-Xq9'] };
+  await night({ runs: 3, flags, fails: () => 'lost' });
+  const directory = join(store.folder, 'learned/campaigns');
+  const file = join(directory, readdirSync(directory)[0]!);
+  expect(readFileSync(file, 'utf8')).toContain('<secret:');
+  expect(readFileSync(file, 'utf8')).not.toContain('hunter2');
+  writeFileSync(file, '{"campaigns": 1');
+  await expect(night({ runs: 1, flags })).rejects.toThrow(`${file}: the file is damaged; delete it`);
+});
