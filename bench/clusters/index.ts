@@ -1,6 +1,6 @@
 // Runs the general campaign on mutants of replicated systems; see "Clusters" in bench/README.md.
 //   npm run bench -- clusters [SET|MUTANT ...] [--seed 1] [--budget 2m] [--jobs 1] [--beside DIR] [--checkout DIR]
-//                             [--trials N] [--until BUGS] [--reuse] [--prepare | --directed]
+//                             [--trials N] [--until BUGS] [--series] [--reuse] [--prepare | --directed]
 //   npm run bench -- clusters nights [PAIR ...] [--seed 1] [--budget 8s] [--trials 1] [--beside DIR] [--checkout DIR]
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -33,6 +33,7 @@ async function main(): Promise<void> {
       jobs: { type: 'string', default: '1' },
       checkout: { type: 'string', default: ROOT },
       beside: { type: 'string' },
+      series: { type: 'boolean' },
       reuse: { type: 'boolean' },
       directed: { type: 'boolean' },
       prepare: { type: 'boolean' },
@@ -62,6 +63,7 @@ async function main(): Promise<void> {
         row: { ...row, budget: budget ?? row.budget, until: values.until },
         checkout,
         seed: Number(values.seed),
+        isInSeries: values.series === true,
         label: checkouts.length > 1 ? `${row.name} (${checkout})` : row.name,
       }),
     ),
@@ -95,6 +97,8 @@ interface Job {
   readonly checkout: string;
   readonly seed: number;
   readonly label: string;
+  /** Whether its campaign begins with the `learned` directory of the row's previous trial. */
+  readonly isInSeries: boolean;
 }
 
 /** Runs the directed tests instead of campaigns. Throws unless each exposes its mutant. */
@@ -124,9 +128,13 @@ function verify(jobs: readonly Job[]): void {
 async function runJobs(jobs: readonly Job[], cores: readonly number[], reuses: boolean): Promise<Result[]> {
   const results = new Map<Job, Result>();
   const queue = jobs.values();
+  /** The store of each row's latest trial. */
+  const stores = new Map<string, Promise<string | undefined>>();
   const work = async (core: number): Promise<void> => {
     for (const job of queue) {
-      const { row, checkout, seed, label } = job;
+      const { row, checkout, seed, label, isInSeries } = job;
+      const [previous, own] = [stores.get(label), Promise.withResolvers<string | undefined>()];
+      stores.set(label, own.promise);
       const args = [
         '-c',
         core,
@@ -137,6 +145,7 @@ async function runJobs(jobs: readonly Job[], cores: readonly number[], reuses: b
         seed,
         row.budget,
         row.until ?? '',
+        (isInSeries && (await previous)) || '',
       ].map(String);
       try {
         const file = measurementFile(job);
@@ -148,6 +157,7 @@ async function runJobs(jobs: readonly Job[], cores: readonly number[], reuses: b
       } catch (error) {
         console.error(`${label}: ${(error as Error).message}`);
       }
+      own.resolve(results.get(job)?.store);
     }
   };
   await Promise.all(cores.map(work));
@@ -155,11 +165,14 @@ async function runJobs(jobs: readonly Job[], cores: readonly number[], reuses: b
 }
 
 /** The file that keeps a job's measurement for `--reuse`. Each build of a checkout has its own files. */
-function measurementFile({ row, checkout, seed }: Job): string {
+function measurementFile({ row, checkout, seed, isInSeries }: Job): string {
   const built = statSync(join(checkout, 'dist/.built')).mtimeMs;
   const directory = join(CACHE, 'measurements', `${basename(checkout)}-${Math.round(built)}`);
   mkdirSync(directory, { recursive: true });
-  return join(directory, `${row.name}-${row.budget}-${seed}${encodeURIComponent(row.until ?? '')}.json`);
+  return join(
+    directory,
+    `${row.name}-${row.budget}-${seed}${isInSeries ? '-series' : ''}${encodeURIComponent(row.until ?? '')}.json`,
+  );
 }
 
 function allowedCores(): number[] {

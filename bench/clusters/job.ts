@@ -5,8 +5,13 @@ import { measureReal } from './real/measure-real.ts';
 import { measureRepeats } from './repeats.ts';
 import { selectRows } from './sets.ts';
 
-const [name, checkout, seed, budget, until] = process.argv.slice(2);
-const row = { ...selectRows([name!])[0]!, budget: Number(budget), until: until || undefined };
+const [name, checkout, seed, budget, until, previousStore] = process.argv.slice(2);
+const row = {
+  ...selectRows([name!])[0]!,
+  budget: Number(budget),
+  until: until || undefined,
+  previousStore: previousStore || undefined,
+};
 const measureCampaign = row.set === 'real' ? measureReal : row.set === 'repeats' ? measureRepeats : measure;
 const measurement =
   row.set === 'cost' ? measureCost(row.subject, checkout!) : measureCampaign(row, checkout!, Number(seed));

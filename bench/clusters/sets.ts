@@ -50,6 +50,8 @@ export interface Row {
   readonly plain?: readonly string[];
   /** In the set `real`: a pattern for `SYSTEM BUG`. The search ends as soon as all bugs that match it have shown. */
   readonly until?: string | undefined;
+  /** In the set `real`: the store whose `learned` directory the campaign begins with. */
+  readonly previousStore?: string | undefined;
   /** The default number of starting seeds, if it is not that of the set. */
   readonly trials?: number;
 }

@@ -36,6 +36,12 @@ const FIGURES: readonly Figure[] = [
     format: bugCount,
   },
   {
+    title: 'distinct real bugs in the campaigns of all seeds',
+    aim: '1.3 times as many with --series',
+    includes: ({ set, plain }) => set === 'real' && !plain,
+    format: (results) => String(new Set(results.flatMap((result) => [...bugsIn(result).keys()])).size),
+  },
+  {
     title: 'real bugs in plain tests',
     aim: 'campaigns show 4 of 5',
     includes: ({ plain }) => plain !== undefined,

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,7 +10,8 @@ import type { Verification } from '../../histories/compared-operations.ts';
 import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import type { RunSummary } from '../../src/search/campaign/chunk.ts';
-import { SiteFile } from '../../src/store/site-file.ts';
+import { LEARNED } from '../../src/store/learned-file.ts';
+import { SiteFile, type StoredSite } from '../../src/store/site-file.ts';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
 import { ofChildren, statOf } from '../as-user.ts';
 import type { Failure, Find, Search } from './outcome.ts';
@@ -96,11 +97,16 @@ export function replays(checkout: string, { store, run }: Find): boolean {
   return replayed.fingerprint === stored.fingerprint && replayed.valid === false;
 }
 
+/** The sites of all tables in a store, which an earlier release may have written. */
+export function sitesIn(store: string): StoredSite[] {
+  return globSync(`{,${LEARNED}/}sites/*.json`, { cwd: store }).flatMap((file) =>
+    Object.values(new SiteFile(store, basename(file, '.json')).read()),
+  );
+}
+
 /** The number of faults that a campaign has tried at sites. */
 export function trialsIn(store: string): number {
-  const directory = join(store, 'sites');
-  return (existsSync(directory) ? readdirSync(directory) : [])
-    .flatMap((file) => Object.values(new SiteFile(store, basename(file, '.json')).read()))
+  return sitesIn(store)
     .flatMap(({ trials }) => Object.values(trials))
     .reduce((sum, count) => sum + count, 0);
 }

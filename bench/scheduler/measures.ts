@@ -1,9 +1,9 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { RunSummary } from '../../src/search/campaign/chunk.ts';
 import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
 import { CampaignFolder } from '../../src/store/campaign-folder.ts';
-import { SiteFile } from '../../src/store/site-file.ts';
+import { sitesIn } from '../known-bugs/search.ts';
 
 /** The results of one campaign. */
 export interface Measures {
@@ -36,10 +36,7 @@ export function measuresOf(store: string): Measures {
     for (const id of ids) seen.add(id);
   });
 
-  const directory = join(store, 'sites');
-  const sites = (existsSync(directory) ? readdirSync(directory) : []).flatMap((file) =>
-    Object.values(new SiteFile(store, basename(file, '.json')).read()),
-  );
+  const sites = sitesIn(store);
   return {
     runs: total.runs,
     reached: sites.length,

@@ -4,6 +4,7 @@ import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '../../../src/cli/exit-codes.ts';
 import type { Finding } from '../../../src/search/findings/finding.ts';
+import { LEARNED } from '../../../src/store/learned-file.ts';
 import { commandIn, linesIn } from '../../known-bugs/search.ts';
 import type { Edit } from '../edit.ts';
 import { newStore, rerun } from '../measure.ts';
@@ -111,8 +112,8 @@ class NightlyJob {
   run(name: string, number: number, seconds: number, flags: readonly string[]): Night {
     const store = join(this.directory, name);
     // Later nights need not measure the failover time again.
-    const measured = join(this.directory, 'night-1/failover');
-    if (existsSync(measured)) cpSync(measured, join(store, 'failover'), { recursive: true });
+    const measured = join(this.directory, 'night-1', LEARNED, 'failover');
+    if (existsSync(measured)) cpSync(measured, join(store, LEARNED, 'failover'), { recursive: true });
     const seed = this.seed + number * SEED_STEP;
     const fixed = `--seed ${seed} --budget ${seconds}s --threads 1 --no-report --json`.split(' ');
     const { status, stdout, stderr } = spawnSync(

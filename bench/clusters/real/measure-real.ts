@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { LEARNED } from '../../../src/store/learned-file.ts';
 import { adoptOrphans } from '../../../src/worlds/traced/trace/subreaper.ts';
 import { commandIn, failureOf, linesIn, usedSeconds } from '../../known-bugs/search.ts';
 import { type Measurement, newStore } from '../measure.ts';
@@ -18,9 +19,10 @@ const POLL = 1_000;
  * It counts all descendants of this process, so a process measures only one row.
  */
 export async function measureReal(row: Row, checkout: string, seed: number): Promise<Measurement> {
-  const { name, subject, budget, plain } = row;
+  const { name, subject, budget, plain, previousStore } = row;
   const cwd = prepare(checkout, subject);
   const store = newStore(name);
+  if (previousStore) cpSync(join(previousStore, LEARNED), join(store, LEARNED), { recursive: true });
   const [runs, log] = [join(store, 'runs'), join(store, 'output.txt')];
   const args = [
     ...[plain ? 'test' : 'campaign', `./${subject.module}`, ...(plain ?? [])],
