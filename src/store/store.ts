@@ -117,11 +117,12 @@ export class Store {
     });
   }
 
-  /** Stores the spec and the logs of a run that has no history, and returns its ID. */
-  keepSpec(spec: TestSpec, logs: Logs = {}): string {
+  /** Stores the spec and the logs of a run that has no history, and returns its ID. `reason` says why it has none. */
+  keepSpec(spec: TestSpec, logs: Logs = {}, reason?: string): string {
     const folder = this.begin(spec);
     withStoreErrors(this.folder, () => {
-      folder.close();
+      if (reason === undefined) folder.close();
+      else folder.fail(reason);
       writeLogs(folder.path, logs);
     });
     return folder.id;

@@ -62,7 +62,7 @@ export interface CampaignResult {
 export interface ShownLead extends Lead {
   /** Such as `server error in 2 of 140 runs`. */
   readonly title: string;
-  /** The command that replays its run. */
+  /** The command that replays its run, and prints the logs and the errors. */
   readonly replay: string;
 }
 
@@ -110,7 +110,7 @@ export function resultOf(state: CampaignState, location: Location): CampaignResu
     leads: (facts.leads ?? []).map((lead) => ({
       ...lead,
       title: `${lead.source} error in ${lead.runs} of ${counted(facts.series?.runs ?? tally.novelty.runs, 'run')}`,
-      replay: commandForRun('replay', { momus: location.momus, run: lead.run, store: location.store.named }),
+      replay: `${commandForRun('replay', { momus: location.momus, run: lead.run, store: location.store.named })} --log`,
     })),
     tests: testRows(state),
     faults: faultTableOf(tally),

@@ -47,10 +47,10 @@ export function originOf({ fastest }: Finding): string {
 }
 
 /** Says how often a finding has occurred: `3 of 8 runs`. */
-export function frequencyOf({ count, isProbeOnly, fastest }: Finding, runs: number): string {
+export function frequencyOf({ count, isProbeOnly, isReplayOnly, fastest }: Finding, runs: number): string {
   if (isProbeOnly) return 'only in a failover probe';
-  if (count === 1 && fastest.isRecurrence) return 'only in a replay';
-  return count === 1 && fastest.isTrial && !fastest.isProbe
+  if (isReplayOnly) return 'only in a replay';
+  return count === 1 && fastest.isTrial && !fastest.isProbe && !fastest.isRecurrence
     ? 'only in an extra run'
     : `${count} of ${counted(runs, 'run')}`;
 }

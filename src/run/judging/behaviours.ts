@@ -27,7 +27,7 @@ const PROBLEM =
 export interface SeenError {
   readonly hash: number;
   readonly source: 'server' | 'client';
-  /** The start of its first occurrence. */
+  /** The log file or the operation of its first occurrence, and the start of the message. */
   readonly text: string;
 }
 
@@ -41,12 +41,12 @@ export function behavioursOf(history: History, logs: Logs = {}): Behaviours {
   const hashOf = (text: string) => textHash(text.slice(0, LINE_START).replace(VARYING, ''));
   const behaviours = new Set<number>();
   const errors: SeenError[] = [];
-  const add = (hash: number, source: SeenError['source'], line: string) => {
+  const add = (hash: number, source: SeenError['source'], line: string, origin: string) => {
     if (behaviours.has(hash) || behaviours.size >= MAX_BEHAVIOURS) return;
     behaviours.add(hash);
     const text = stripVTControlCharacters(line.slice(0, 2 * LINE_START)).trim();
     if (errors.length < MAX_ERRORS && (source === 'client' || PROBLEM.test(text)))
-      errors.push({ hash, source, text });
+      errors.push({ hash, source, text: `${origin}: ${text}` });
   };
   for (let i = 0; i < history.length; i++) {
     if (history.type[i] === INVOKE) continue;
@@ -54,9 +54,14 @@ export function behavioursOf(history: History, logs: Logs = {}): Behaviours {
     const hash = hashOf(error ?? '');
     behaviours.add(mix(mix(nameHash(history.fName(i)), history.type[i]!), hash));
     if (error && history.process[i] !== NEMESIS)
-      add(mix(hashOf(error.match(OPENING_WORDS)![0]), 1), 'client', error);
+      add(
+        mix(hashOf(error.match(OPENING_WORDS)![0]), 1),
+        'client',
+        error,
+        [history.fName(i), history.node(i) ?? []].flat().join(' at '),
+      );
   }
-  for (const log of Object.values(logs))
-    for (const line of log.split('\n')) add(hashOf(line), 'server', line);
+  for (const [file, log] of Object.entries(logs))
+    for (const line of log.split('\n')) add(hashOf(line), 'server', line, file);
   return { behaviours: [...behaviours].slice(0, MAX_BEHAVIOURS), errors };
 }

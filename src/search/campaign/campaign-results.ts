@@ -77,7 +77,7 @@ export class CampaignResults {
   readonly limit: number;
   protected readonly scheduler: Scheduler;
   protected readonly reductions: ReductionQueue;
-  protected readonly costs = new RunCosts();
+  protected readonly costs: RunCosts;
   protected readonly earlierFailures: EarlierFailures;
   /** Only an open-ended general campaign has one. With a fixed set of runs, each run must depend on its seed alone. */
   readonly series: Series | undefined;
@@ -118,8 +118,9 @@ export class CampaignResults {
       this.isGeneral ? planOf(campaign) : undefined,
       earlier,
     );
+    this.costs = new RunCosts(earlier?.runCosts);
     this.leads = new Leads(this.tally.novelty);
-    this.earlierFailures = new EarlierFailures(store, this.tally.findings, earlier?.failures ?? []);
+    this.earlierFailures = new EarlierFailures(store, this.tally, earlier?.failures ?? []);
     if (this.hasUpgrades) this.tally.expectUpgrades();
     this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
     this.reductions = new ReductionQueue(this.tally.findings, {
@@ -415,7 +416,11 @@ export class CampaignResults {
       });
     // A drawn run may depend on earlier runs.
     if (line.isHang || (this.isGeneral && typeof line.valid !== 'boolean'))
-      return this.store.keepSpec({ ...spec, seed: line.seed }, logs);
+      return this.store.keepSpec(
+        { ...spec, seed: line.seed },
+        logs,
+        line.valid === 'unknown' ? line.kinds?.[0]?.replace('unknown: ', '') : undefined,
+      );
     // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
     return changed && line.valid === 'crashed' ? this.store.keepSpec(spec, logs) : undefined;
   }
@@ -437,9 +442,17 @@ export class CampaignResults {
 
   /** Records why the campaign has ended. Returns `store` instead if its results could not be stored. */
   protected end(ending: Ending): Ending {
-    const leads = this.persist(() => this.leads.select((spec) => this.store.keepSpec(spec)));
+    const leads = this.persist(() =>
+      this.leads.select((spec, reason) => this.store.keepSpec(spec, {}, reason)),
+    );
     if (ending !== 'interrupted' && this.tally.total.operations > 0)
-      this.persist(() => this.series?.save(this.tally, this.scheduler, this.earlierFailures));
+      this.persist(() =>
+        this.series?.save(
+          this.tally,
+          { costs: this.scheduler.learned, runCosts: this.costs.learned },
+          this.earlierFailures,
+        ),
+      );
     const state = this.stateAt(ending, leads);
     this.persist(() => this.folder.write(state.record));
     this.finalState = this.storeError === undefined ? state : { ...state, ending: 'store' };

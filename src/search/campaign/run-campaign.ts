@@ -212,14 +212,14 @@ export class CampaignRun extends CampaignResults {
     executor: Executor,
     listener: CampaignListener,
   ): Promise<void> {
-    const { testId, origin } = failure;
+    const { origin } = failure;
     this.replaying++;
     try {
-      const spec = this.tests.has(testId) ? await this.earlierFailures.specOf(failure) : undefined;
-      if (spec !== undefined) {
-        const chunk = { testId, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
+      const chunk = await this.earlierFailures.replayOf(failure);
+      if (chunk !== undefined) {
         const [report] = await executor.perform(chunk);
-        if (report === undefined || this.failure !== undefined) return;
+        // The next campaign tries again.
+        if (report === undefined || report.line.valid === 'crashed' || this.failure !== undefined) return;
         if (report.line.valid === false)
           this.announce(this.storeRecurrence(failure, report, chunk), listener);
         else if (origin) this.tally.rareRuns.addFormerFailure(origin.scenario, origin.inputs);

@@ -8,12 +8,20 @@ const FACTOR = { total: 6, perSecond: 4, maxTime: 2 };
 /** No run is stopped sooner, in ms. */
 const MIN_TOTAL = 30_000;
 
-/** The number of recent runs that the medians need, and that they use. */
-const PEERS = { least: 3, most: 100 };
+/** The number of recent runs that the medians need, that they use, and that the next campaign inherits. */
+const PEERS = { least: 2, most: 100, inherited: 9 };
 
 /** The costs of a general campaign's recent runs, by which it recognizes a run that would use up its time. */
 export class RunCosts {
-  private readonly recent: CostLimit[] = [];
+  private readonly recent: CostLimit[];
+
+  constructor(earlier: readonly CostLimit[] = []) {
+    this.recent = [...earlier];
+  }
+
+  get learned(): CostLimit[] {
+    return this.recent.slice(-PEERS.inherited);
+  }
 
   add({ took, nanos, native }: RunSummary): void {
     if (!took || nanos === 0 || native !== undefined) return;

@@ -12,11 +12,6 @@ import { violationsOf } from '../findings/symptoms.ts';
 import type { SearchResult } from '../search.ts';
 import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 
-const TOO_COSTLY = {
-  reason: 'unknown: stopped, because the run cost many times as much as the others; a server may be spinning',
-  code: 'campaign:excessive-cost',
-};
-
 /** Identifies the test and trial that a run belongs to. */
 type Origin = Pick<Chunk, 'testId' | 'trial'>;
 
@@ -43,8 +38,9 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
 
 /** A run that was stopped for its cost may hide a violation, so its verdict is unknown. */
 function costlyReport(origin: Origin, { seed, excessiveCost, logs }: StoppedRun): RunReport {
-  const names = { [TOO_COSTLY.reason]: TOO_COSTLY.code };
-  const line = { ...crashLine(origin, seed, TOO_COSTLY.reason), valid: 'unknown', names } as const;
+  const reason = `unknown: too costly a run, stopped after ${Math.round(excessiveCost! / 1e3)} s`;
+  const names = { [reason]: 'campaign:excessive-cost' };
+  const line = { ...crashLine(origin, seed, reason), valid: 'unknown', names } as const;
   return { line, took: excessiveCost!, ...(logs && { logs }) };
 }
 

@@ -2,7 +2,7 @@ import type { CampaignTest, Group, Guidance } from '../../core/spec/campaign/cam
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
 import { nextInSurvey, runsLeftInSurvey, type ScenarioRuns } from './general/survey.ts';
-import type { Learned } from './learned/learned.ts';
+import { type Learned, testKeyOf } from './learned/learned.ts';
 import { TestRuns } from './test-runs.ts';
 
 /** A run of a campaign file that only repeats findings costs this many runs. Its test continues, because a test with one bug often has more. */
@@ -20,6 +20,8 @@ const INHERITED_SHARE = 0.8;
 /** The work of one scenario in one test. A test of a campaign file has a single account. */
 interface Account extends ScenarioRuns {
   readonly test: TestRuns;
+  /** The `testKeyOf` the test. */
+  readonly key: string;
   runs: number;
   group: Group;
   /** In ms for a general campaign, and in runs for a campaign file. */
@@ -52,16 +54,18 @@ export class Scheduler {
     this.hasPredecessor = earlierCosts !== undefined;
     for (const [id, declared] of tests) {
       const test = new TestRuns(id, declared, withTriedSites);
+      const key = testKeyOf(declared.resolved.spec);
       this.tests.set(id, test);
       for (const [scenario, { group, weight }] of test.scenarios)
         this.accounts.push({
           test,
+          key,
           scenario,
           group,
           weight: weight * (declared.weight ?? 1),
           runs: 0,
           cost: 0,
-          earlierCost: earlierCosts?.[id]?.[scenario] ?? 0,
+          earlierCost: earlierCosts?.[key]?.[scenario] ?? 0,
           surveyCost: 0,
           estimated: 0,
         });
@@ -99,8 +103,8 @@ export class Scheduler {
   /** The costs that the next campaign inherits. */
   get learned(): Learned['costs'] {
     const costs: Record<string, Record<string, number>> = {};
-    for (const { test, scenario, cost, earlierCost } of this.accounts)
-      (costs[test.id] ??= {})[scenario] = Math.ceil(INHERITED_SHARE * (earlierCost + cost));
+    for (const { key, scenario, cost, earlierCost } of this.accounts)
+      (costs[key] ??= {})[scenario] = Math.ceil(INHERITED_SHARE * (earlierCost + cost));
     return costs;
   }
 

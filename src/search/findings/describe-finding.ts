@@ -154,6 +154,7 @@ function factsOf(sightings: readonly Seen[]): Facts {
     ...(upstream.size > 0 && { upstream: [...upstream.values()] }),
     count: runs || 1,
     ...(runs === 0 && fastest.isProbe && { isProbeOnly: true }),
+    ...(runs === 0 && fastest.isRecurrence && { isReplayOnly: true }),
     fastest,
     smallest: smallest?.run ?? fastest.run,
     documented: cause.documented,

@@ -77,10 +77,12 @@ export interface Finding {
   readonly upstream?: readonly NonNullable<Cause['upstream']>[] | undefined;
   /** If one error has crashed several functions: the finding as the runs of each top frame show it. */
   readonly byFrame?: readonly Finding[] | undefined;
-  /** The number of runs that show it. Failover probes count as one run, and only if no other run shows it. */
+  /** The number of runs that show it. Failover probes and replays of earlier failures count as one run, and only if no other run shows it. */
   readonly count: number;
   /** Set if only failover probes show it. */
   readonly isProbeOnly?: true | undefined;
+  /** Set if only the replay of an earlier failure shows it. */
+  readonly isReplayOnly?: true | undefined;
   /** The campaign's stored run whose replay takes the fewest events. */
   readonly fastest: RunSummary;
   /** The ID of the smallest stored run: a reduced one, or else the fastest. */

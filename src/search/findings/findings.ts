@@ -69,7 +69,7 @@ export class Findings {
           cause.id,
           new Set([...(this.formerCrashIds.get(cause.id) ?? []), ...(cause.formerIds ?? [])]),
         );
-      if (!line.isProbe) group.count++;
+      if (!line.isProbe && !line.isRecurrence) group.count++;
       // The kills of a native run are steps of its client.
       if (!line.native) group.faultLists.set(effectiveFaults(cause).join(), effectiveFaults(cause));
       if (isBetterRun(line, group.fastest)) Object.assign(group, { cause, fastest: line });
@@ -169,7 +169,7 @@ export class Findings {
         placed.add(reduction);
         const own = this.known.findingOf(reduction);
         // The reduced failure may turn out to be another bug than the other failures of its case.
-        const moved = own === id || original.isProbe ? 0 : 1;
+        const moved = own === id || original.isProbe || original.isRecurrence ? 0 : 1;
         count -= moved;
         add(own, {
           spec: group.spec,

@@ -62,7 +62,7 @@ test.runIf(TRACING.isMet())(
     const [costly] = await perform(1e15, { total: 3_000, perSecond: 0.001 });
     expect(costly!.line).toMatchObject({
       valid: 'unknown',
-      kinds: [expect.stringContaining('cost many times')],
+      kinds: [expect.stringContaining('too costly')],
     });
     expect(costly!.took).toBeGreaterThanOrEqual(3_000);
     expect(Object.values(costly!.logs!).join()).toContain('started');

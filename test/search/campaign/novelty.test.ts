@@ -47,7 +47,7 @@ test('log lines that report a problem, and the errors of clients, are errors', (
     '[ERR] raft: term 4 is stale',
   ];
   expect(behavioursOf(history.build(), { 'n1/db.log': log.join('\n') }).errors).toMatchObject([
-    { source: 'client', text: 'index 7 is gone' },
-    { source: 'server', text: '[ERR] raft: term 3 is stale' },
+    { source: 'client', text: 'read: index 7 is gone' },
+    { source: 'server', text: 'n1/db.log: [ERR] raft: term 3 is stale' },
   ]);
 });

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
 import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
@@ -26,7 +26,7 @@ interface Night {
 }
 
 /** Returns a function that runs the next campaign of a cluster that is never started. */
-function seriesIn(name: string) {
+function seriesIn(name: string, argument = "''") {
   const [system, store] = [temporary(`${name}.mjs`), new Store(temporary(name))];
   store.prepare();
   writeFileSync(
@@ -40,7 +40,7 @@ function seriesIn(name: string) {
       deploy: () => ({
         nodes: { default: 3, min: 3, max: 7 },
         startsWithin: 1e9,
-        processes: () => [{ name: 'server', command: ['sh'] }],
+        processes: () => [{ name: 'server', command: ['sh', ${argument}] }],
         ready: async () => true,
         leads: async () => true,
         newClient: () => ({}),
@@ -153,6 +153,20 @@ test('a rare failure fails every campaign until it is fixed, and then gets follo
   expect(runsIn('replaying', await night({ runs: 1 }))).toBe(0);
 });
 
+test('a failure is replayed with the current values of the variables that the module reads', async () => {
+  const { night } = seriesIn('variables', 'process.env.BUILD_ID');
+  vi.stubEnv('BUILD_ID', '101');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { specs } = await night({ runs: 1, fails: () => 'lost' });
+  expect(specs[0]!.variables).toEqual({ BUILD_ID: '101' });
+  vi.stubEnv('BUILD_ID', '102');
+  const second = await night({
+    runs: 1,
+    fails: ({ seed }) => (seed === specs[0]!.seed ? 'lost' : undefined),
+  });
+  expect([second.exitCode, second.specs[0]!.variables]).toEqual([1, { BUILD_ID: '102' }]);
+});
+
 test('a later campaign follows a run with a rare error, with its size and kinds of faults but other timings', async () => {
   const { night, store } = seriesIn('follow');
   let rare: TestSpec | undefined;
@@ -203,10 +217,13 @@ test('the rarest errors are leads, each with a stored spec, and the campaign sti
   expect(spec).toMatchObject({ seed: specs[6]!.seed, nemeses: specs[6]!.nemeses, timeLimit: 1e9 });
 });
 
-test('runs get a cost limit once they have peers', async () => {
-  const { chunks } = await seriesIn('costs').night({ runs: 5, flags: { budget: '5m' } });
+test('runs get a cost limit once they have peers, also from earlier campaigns', async () => {
+  const { night } = seriesIn('costs');
+  const limits = async () =>
+    (await night({ runs: 3, flags: { budget: '5m' } })).chunks.map(({ costLimit }) => costLimit);
   const limit = { total: 60_000, perSecond: 2_000 };
-  expect(chunks.map(({ costLimit }) => costLimit)).toEqual([undefined, undefined, undefined, limit, limit]);
+  expect(await limits()).toEqual([undefined, undefined, limit]);
+  expect(await limits()).toEqual([limit, limit, limit]);
 });
 
 test('the directory holds no secret, and a damaged file is an error that names it', async () => {

@@ -27,7 +27,7 @@ export function comparisonText(
 ): string {
   const { repeats, recordedBy } = replay;
   if (compared.same && compared.events === 0)
-    return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares the full trace`;
+    return `  ${paint.yellow('?')} ${compared.cutShort ? 'none of its events were stored' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares the full trace`;
   if (compared.same) {
     const cutShortText = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
     const hash = compared.fingerprint === undefined ? '' : `, fingerprint ${compared.fingerprint}`;

@@ -43,7 +43,7 @@ export class Leads {
   }
 
   /** Chooses the rarest errors, and among equally rare errors the most severe. `keep` stores a spec, and returns the ID of its run. */
-  select(keep: (spec: TestSpec) => string): Lead[] {
+  select(keep: (spec: TestSpec, reason: string) => string): Lead[] {
     const { novelty } = this;
     const ranked = [...this.candidates.values()]
       .map((one) => ({ ...one, runs: novelty.countOf(one.hash), isSevere: SEVERE.test(one.text) }))
@@ -58,7 +58,8 @@ export class Leads {
       );
       return [...byRun].slice(0, MAX_LEADS).map(([spec, [rarest]]) => {
         const { text, runs } = rarest!;
-        return { source, text, runs, run: stored.getOrInsertComputed(spec, keep) };
+        const reason = `only the spec is stored. The run passed, but is a lead because of a rare ${source} error: ${text}`;
+        return { source, text, runs, run: stored.getOrInsertComputed(spec, () => keep(spec, reason)) };
       });
     });
   }

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { parseSpec } from '../../../core/spec/file/read-spec.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
-import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { textIn } from '../../../store/plain-file.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
@@ -10,8 +9,9 @@ import type { Store } from '../../../store/store.ts';
 import type { Finding, Reduction } from '../../findings/finding.ts';
 import type { Findings } from '../../findings/findings.ts';
 import { buildId } from '../build.ts';
-import type { RunSummary } from '../chunk.ts';
-import type { Learned } from './learned.ts';
+import type { Chunk, RunSummary } from '../chunk.ts';
+import type { Tally } from '../tally.ts';
+import { type Learned, testKeyOf } from './learned.ts';
 
 /** The most failures that are passed on. */
 const MAX_FAILURES = 20;
@@ -25,14 +25,16 @@ export type EarlierFailure = Learned['failures'][number];
 export class EarlierFailures {
   private readonly store: Store;
   private readonly findings: Findings;
+  private readonly specs: Tally['specs'];
   private readonly all: readonly EarlierFailure[];
   private readonly waiting: EarlierFailure[];
   /** The IDs of the failures whose replays have had a result. */
   private readonly settled = new Set<string>();
 
-  constructor(store: Store, findings: Findings, failures: readonly EarlierFailure[]) {
+  constructor(store: Store, { findings, specs }: Tally, failures: readonly EarlierFailure[]) {
     this.store = store;
     this.findings = findings;
+    this.specs = specs;
     this.all = failures;
     this.waiting = [...failures];
   }
@@ -44,12 +46,16 @@ export class EarlierFailures {
     return waiting.shift();
   }
 
-  /** Resolves to undefined if the system no longer permits the run. */
-  async specOf({ spec }: EarlierFailure): Promise<TestSpec | undefined> {
+  /** The replay of a failure, with the current module and variables. Resolves to undefined if the system no longer permits that run. */
+  async replayOf({ spec: text, test }: EarlierFailure): Promise<Chunk | undefined> {
+    const [testId, current] = this.specs.entries().find(([, spec]) => testKeyOf(spec) === test) ?? [];
+    if (testId === undefined || current === undefined) return undefined;
     try {
-      const { data } = parseSpec(spec, join(this.store.folderOf('earlier'), SPEC_FILE));
-      const { system = '', seed = 0 } = data;
-      return resolveSpec({ ...data, system, seed }, await registryWith(data)).spec;
+      const { data } = parseSpec(text, join(this.store.folderOf('earlier'), SPEC_FILE));
+      const { system, workload, variables } = current;
+      const input = { ...data, system, workload, variables, seed: data.seed ?? 0 };
+      const { spec } = resolveSpec(input, await registryWith(input));
+      return { testId, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       return undefined;
@@ -81,7 +87,13 @@ export class EarlierFailures {
     const { original: _, fingerprint, ...kept } = reduction ?? {};
     const reduced = fingerprint &&
       !reduction?.isUnfinished && { build: buildId(), fingerprint, reduction: kept };
-    return { id, testId: fastest.testId, spec, origin, ...(reduced && { reduced }) };
+    return {
+      id,
+      test: testKeyOf(this.specs.get(fastest.testId)!),
+      spec,
+      origin,
+      ...(reduced && { reduced }),
+    };
   }
 }
 

@@ -1,5 +1,9 @@
 // The knowledge that a series of general campaigns passes on: `learned/campaigns/SERIES.json` in the store.
+import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
 import * as z from 'zod';
+import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { LearnedFile } from '../../../store/learned-file.ts';
 
 const count = z.int().min(0);
@@ -20,8 +24,10 @@ const inputs = z.object({
 const schema = z.object({
   campaigns: count,
   nextSeed: z.int().min(1),
-  /** The ms that each scenario has had, by test ID. */
+  /** The ms that each scenario has had, by `testKeyOf`. */
   costs: z.record(z.string(), counts),
+  /** See `RunCosts`. */
+  runCosts: z.array(z.object({ total: z.number(), perSecond: z.number() })),
   /** See `DrawTally`. */
   draws: z.object({ scenarioRuns: counts, runsWith: counts, surveyed: names }),
   /** See `Novelty`. */
@@ -59,7 +65,8 @@ const schema = z.object({
     z.object({
       /** The ID of the finding. */
       id: z.string(),
-      testId: z.string(),
+      /** See `testKeyOf`. */
+      test: z.string(),
       /** The spec file of its smallest run. */
       spec: z.string(),
       /** The draw that first showed it. */
@@ -71,6 +78,13 @@ const schema = z.object({
 });
 
 export type Learned = Readonly<z.infer<typeof schema>>;
+
+/** Identifies a test within a series. Unlike a test's ID, the key does not change with the variables that its module reads. */
+export function testKeyOf(spec: TestSpec): string {
+  const { workload, systemParameters, model } = withoutSecrets(spec);
+  const parts = JSON.stringify([basename(workload), systemParameters, model]);
+  return createHash('sha256').update(parts).digest('hex').slice(0, 10);
+}
 
 export function learnedFile(store: string, series: string): LearnedFile<Learned> {
   return new LearnedFile(store, `campaigns/${series}`, schema);

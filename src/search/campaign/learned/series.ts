@@ -1,12 +1,12 @@
 import type { Campaign } from '../../../core/spec/campaign/campaign.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { LearnedFile } from '../../../store/learned-file.ts';
 import type { SeriesFacts } from '../campaign-state.ts';
 import type { RunSummary } from '../chunk.ts';
 import type { Gap } from '../general/gaps.ts';
-import type { Scheduler } from '../scheduler.ts';
 import type { Tally } from '../tally.ts';
 import type { EarlierFailures } from './earlier-failures.ts';
-import { type Learned, learnedFile } from './learned.ts';
+import { type Learned, learnedFile, testKeyOf } from './learned.ts';
 
 /** Connects a general campaign with its predecessors and its successor. */
 export class Series {
@@ -26,14 +26,14 @@ export class Series {
   }
 
   /** Passes on the knowledge of a campaign that has ended. An interrupted campaign does so after it is resumed, so no run counts twice. */
-  save(tally: Tally, scheduler: Scheduler, failures: EarlierFailures): void {
+  save(tally: Tally, costs: Pick<Learned, 'costs' | 'runCosts'>, failures: EarlierFailures): void {
     // Another campaign of the series may have ended meanwhile. Its failures and seeds must not get lost.
     const latest = this.file.read();
     const [struck] = tally.coverage.struck.values();
     this.file.write({
       campaigns: (this.earlier?.campaigns ?? 0) + 1,
       nextSeed: Math.max(this.nextSeed, latest?.nextSeed ?? 1),
-      costs: scheduler.learned,
+      ...costs,
       draws: tally.draws.learnedIn(tally.plan!, struck),
       novelty: tally.novelty.learned,
       rareRuns: tally.rareRuns.learned,
@@ -46,11 +46,12 @@ export class Series {
   factsOf({ novelty, draws, plan, coverage, specs }: Tally): SeriesFacts | undefined {
     const { earlier } = this;
     if (earlier === undefined) return undefined;
-    const hasRun = (id: string) => Object.values(earlier.costs[id] ?? {}).some((cost) => cost > 0);
+    const hasRun = (spec: TestSpec) =>
+      Object.values(earlier.costs[testKeyOf(spec)] ?? {}).some((cost) => cost > 0);
     const isClosed = ({ name, fault, isSize }: Gap) =>
       fault
         ? draws.surveyedEarlier.has(fault.name)
-        : !isSize && [...specs].every(([id, { workload }]) => !name.endsWith(`/${workload}`) || hasRun(id));
+        : !isSize && specs.values().every((spec) => !name.endsWith(`/${spec.workload}`) || hasRun(spec));
     const rarest = draws.rarestIn(plan!);
     return {
       campaigns: earlier.campaigns + 1,
