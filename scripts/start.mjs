@@ -29,13 +29,13 @@ say(`Open the report in a browser to see the timeline, the messages and the stat
 Next, test a real server (this needs Linux and Python 3):
 
   # Search a small Raft server for bugs. The module kv.mjs describes the server.
-  node ${MOMUS} campaign examples/server/kv.mjs --workload set --seed 15 --seeds 1
+  node ${MOMUS} campaign examples/server/kv.mjs --workload set --seed 231 --seeds 1
 
   # Replay the finding.
-  node ${MOMUS} replay kv-15-reduced
+  node ${MOMUS} replay kv-231-reduced
 
   # Keep it as a regression test, which fails until the bug is fixed.
-  node ${MOMUS} save kv-15-reduced .momus/regressions --runs 0
+  node ${MOMUS} save kv-231-reduced .momus/regressions --runs 0
   node ${MOMUS} regress .momus/regressions
 
 To describe your own server, read docs/test-a-cluster.md.

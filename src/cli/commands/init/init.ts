@@ -20,7 +20,7 @@ import { type Project, readProject } from './read-project.ts';
 const STARTERS = {
   service: { run: 'shop.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
   library: { run: 'notes.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
-  server: { run: 'kv.mjs', with: '--workload set --seed 10 --seeds 1', page: 'docs/test-a-cluster.md' },
+  server: { run: 'kv.mjs', with: '--workload set --seed 231 --seeds 1', page: 'docs/test-a-cluster.md' },
   algorithm: {
     run: 'register.mjs',
     with: '--nemesis partition --seed 1',
