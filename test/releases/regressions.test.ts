@@ -1,6 +1,6 @@
 // @module-tag slow
 // The regression files of every release. Each commit runs those of the last release, and the oldest files of clusters.
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { inShell } from '../cli/in-shell.ts';
@@ -22,6 +22,15 @@ const SUITES: Readonly<Record<string, readonly Requirement[]>> = {
   'trials/redis': [TRACING, REDIS],
 };
 
+/** Nothing repairs the wallet's findings, so its trials need not wait 15 minutes for that. The earlier releases keep the wait. */
+function shortenRecovery(project: string): void {
+  const file = join(project, 'wallet.test.mjs');
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replace('{ interleave:', "{ recoveryTime: '2 s', interleave:"),
+  );
+}
+
 describe.each(Object.entries(SUITES))('the failures in %s', { timeout: 600_000 }, (suite, needs) => {
   const releases = RELEASES.filter((release) => existsSync(join(STORES, release, suite)));
   for (const release of releases) {
@@ -30,7 +39,9 @@ describe.each(Object.entries(SUITES))('the failures in %s', { timeout: 600_000 }
       `of ${release} still fail`,
       nightlyUnless(isOldest || release === releases.at(-1)),
       async () => {
-        const results = await jsonAt(copyOf(release), 'regress', suite, '--known', '--threads', '1');
+        const project = copyOf(release);
+        if (release === releases.at(-1)) shortenRecovery(project);
+        const results = await jsonAt(project, 'regress', suite, '--known', '--threads', '1');
         const stillFails = { state: 'passed', found: expect.stringMatching(/^still fails/) };
         expect(results).toMatchObject(readdirSync(join(STORES, release, suite)).map(() => stillFails));
       },
