@@ -3,7 +3,8 @@ import { Mentions } from './mentions.ts';
 import { ShellVariables } from './shell-variables.ts';
 
 /** Variables that describe this machine. They are not recorded, since a replay on another machine needs that machine's values. */
-export const MACHINE_VARIABLES = /^(PATH|HOME|TMPDIR|LANG|TZ|USER|SHELL|PWD|NODE_OPTIONS|MOMUS_.*)$/;
+export const MACHINE_VARIABLES =
+  /^(PATH|HOME|TMPDIR|LANG|TZ|USER|SHELL|PWD|NODE_OPTIONS|NODE_COMPILE_CACHE|MOMUS_.*)$/;
 
 /**
  * Prepares the environment of a real-time test process, which inherits all of the shell's variables. Sets the `recorded` variables

@@ -1,6 +1,7 @@
 // Entry point of the worker process that runs tests in virtual time. It has access to Node's internals, the test's time zone and a fixed
 // locale.
 
+import { flushCompileCache } from 'node:module';
 import { wrapAsHostCode } from '../../../core/determinism/thread-state.ts';
 import type { TestListeners } from '../../../core/function-test/run/task.ts';
 import { Redactor } from '../../../core/secrets/redactor.ts';
@@ -30,14 +31,20 @@ const BATCH_TIME = 1_000;
 process.umask(0o022);
 watchProcess();
 stopAtFailedAssertion();
+// This process has already opened that directory. The programs under test must not depend on it.
+delete process.env.NODE_COMPILE_CACHE;
 
 const sendRaw = process.send!.bind(process);
 const send = (message: WorkerMessage) => void sendRaw(message);
 process.on('message', (message: ParentMessage) => {
   if (message.type === 'reply' || message.type === 'stop') return;
   forgetSecrets();
-  const respond = async () =>
-    send({ type: 'result', result: await handle(message), memory: process.memoryUsage.rss() });
+  const respond = async () => {
+    const result = await handle(message);
+    // With NODE_COMPILE_CACHE, Node writes its cache at the exit, but a worker ends by SIGKILL.
+    flushCompileCache();
+    send({ type: 'result', result, memory: process.memoryUsage.rss() });
+  };
   whileBusy(respond).catch((error) => send(new Redactor(secretsRead()).redact(errorResponse(error))));
 });
 
