@@ -30,7 +30,7 @@ function project(behaviour: Behaviour = {}) {
   const momus = (...args: string[]) =>
     execa(process.execPath, [join(ROOT, 'dist/src/cli/main.js'), ...args], {
       cwd,
-      env,
+      env: { ...env, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
       extendEnv: false,
       reject: false,
     });

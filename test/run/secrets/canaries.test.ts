@@ -51,6 +51,7 @@ test('it', ${options}, async ({ compose, host, record }) => {${body}});`,
       ...SECRETS,
       PATH: process.env.PATH!,
       NO_COLOR: '1',
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       GITHUB_STEP_SUMMARY: join(folder, 'summary.md'),
     };
     const { exitCode, all } = await execa(process.execPath, args, {
