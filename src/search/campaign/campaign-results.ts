@@ -262,6 +262,7 @@ export class CampaignResults {
     const bootOf = (boot: string) => Math.floor((draws.bootRuns.get(boot) ?? 0) / (RUNS_PER_BOOT * threads));
     return {
       scenarioRuns,
+      earlierScenarioRuns: draws.earlierScenarioRuns,
       pendingFaults,
       rareRuns,
       avoided: avoided ?? avoidance.draw(),
@@ -301,6 +302,8 @@ export class CampaignResults {
     const cause = original.causes?.find(({ symptom }) => symptom === reduction?.cause?.symptom);
     if (cause !== undefined && original.run !== undefined)
       this.storeReduction({ ...reduction, of: findings.caseOf(cause), original, run: original.run });
+    // The time is better spent on new bugs.
+    if (findings.of(failure.id)) this.reductions.withdraw(original);
     return findings.all.filter(({ id }) => !before.has(id));
   }
 

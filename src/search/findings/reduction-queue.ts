@@ -99,6 +99,15 @@ export class ReductionQueue {
     }
   }
 
+  /** Removes a run from the queue, unless only its replays can decide whether it is known. */
+  withdraw(line: RunSummary): void {
+    for (const [key, queued] of this.waiting) {
+      const others = queued.filter((one) => one.line !== line || this.mayBeKnown(one.cause));
+      if (others.length > 0) this.waiting.set(key, others);
+      else this.waiting.delete(key);
+    }
+  }
+
   /**
    * Removes the failure whose turn it is, and counts it as active until `finish`. Between the runs of a campaign, reductions get a share of
    * its time. After the last run, they get a number of trials, and after the time limit, only the urgent ones remain.

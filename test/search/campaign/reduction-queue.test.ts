@@ -69,6 +69,19 @@ test('failures of different symptoms are judged at once: losses first, and among
   expect(takeAll(queue)).toEqual(['lost pause', 'never-recovered ', 'crashed ']);
 });
 
+test('a run that is withdrawn stays only if a known finding may explain it', () => {
+  const left = (findings: Findings) => {
+    const queue = queueOf(findings);
+    const cause = { id: 'a', subject: 'raft', symptom: 'lost data', kind: 'lost', faults: ['kill'] };
+    const line = { testId: 'c', run: 'a', events: 1, causes: [cause] } as never;
+    queue.offer(line, { resolved } as never);
+    queue.withdraw(line);
+    return takeAll(queue);
+  };
+  const known = [{ id: classId('raft', 'lost data', 'delay'), needs: 'delay' }];
+  expect([left(new Findings()), left(new Findings(known as never))]).toEqual([[], ['a']]);
+});
+
 test('an outage waits for the second half of the time limit, and wrong data does not', () => {
   const queue = queueOf(new Findings(), MINUTE);
   offer(queue, 'outage', 'never-recovered');

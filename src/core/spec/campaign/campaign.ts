@@ -60,6 +60,8 @@ export interface Guidance {
   readonly pendingFaults: ReadonlySet<string>;
   /** The number of finished and active runs with each scenario. */
   readonly scenarioRuns: ReadonlyMap<string, number>;
+  /** The number of runs with each scenario in earlier campaigns. */
+  readonly earlierScenarioRuns?: Readonly<Record<string, number>> | undefined;
   /** If the servers start slowly: returns the number of the boot that the next run with this `RunParts.boot` shares. */
   readonly bootOf?: ((boot: string) => number) | undefined;
   /** The ingredients to leave out of runs on one node, and of runs on clusters. */
@@ -77,6 +79,8 @@ export interface DrawInputs {
   readonly attempt: number;
   /** The number of earlier runs with its scenario. */
   readonly turn: number;
+  /** Whether it was among the first runs of its scenario in its campaign. */
+  readonly isFirstTry: boolean;
   /** The `Guidance.pendingFaults`, if the run was part of the survey. */
   readonly pending?: readonly string[] | undefined;
   /** The boot seed and the result of `Guidance.bootOf`, if the run shared a boot. */

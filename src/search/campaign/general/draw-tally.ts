@@ -14,8 +14,9 @@ const ATTEMPTS = 2;
 export class DrawTally {
   /** The pairs of fault types that have shared a run. */
   readonly met = new Set<string>();
-  /** The number of runs with each scenario, also in earlier campaigns. */
-  readonly scenarioRuns: Map<string, number>;
+  /** The number of runs with each scenario, in this campaign and in earlier campaigns. */
+  readonly scenarioRuns = new Map<string, number>();
+  readonly earlierScenarioRuns: Readonly<Record<string, number>>;
   /** The number of runs that have followed a rare run. */
   followUps = 0;
   /** The number of runs with each `RunParts.boot`. */
@@ -35,7 +36,7 @@ export class DrawTally {
   readonly surveyedEarlier: ReadonlySet<string>;
 
   constructor(earlier?: Learned['draws']) {
-    this.scenarioRuns = new Map(Object.entries(earlier?.scenarioRuns ?? {}));
+    this.earlierScenarioRuns = earlier?.scenarioRuns ?? {};
     this.runsWith = new Map(Object.entries(earlier?.runsWith ?? {}));
     this.surveyedEarlier = new Set(earlier?.surveyed);
   }
@@ -45,8 +46,10 @@ export class DrawTally {
     const open = this.untestedIn(plan, struck)
       .map(({ name }) => name)
       .filter((name) => this.isPending(name) && !this.surveyedEarlier.has(name));
+    const scenarioRuns = { ...this.earlierScenarioRuns };
+    for (const [name, runs] of this.scenarioRuns) scenarioRuns[name] = (scenarioRuns[name] ?? 0) + runs;
     return {
-      scenarioRuns: Object.fromEntries(this.scenarioRuns),
+      scenarioRuns,
       runsWith: Object.fromEntries(this.runsWith),
       surveyed: plan.faults.filter((name) => !open.includes(name)),
     };

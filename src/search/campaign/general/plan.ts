@@ -65,20 +65,23 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
   );
   // A follow-up has the inputs of a rare run, and so its size, settings and faults. Only the draws from `fresh` differ.
   const followed = drawFollowed(rare, fresh.fork('follow'));
+  const runs = guidance?.scenarioRuns.get(scenario.name) ?? 0;
   const inputs: DrawInputs = followed ?? {
     variant,
     workload: usual.workload,
     seed,
     attempt,
     // Successive runs of a scenario take its alternatives in turn.
-    turn: guidance ? (guidance.scenarioRuns.get(scenario.name) ?? 0) : fresh.fork('turn').uint32(),
+    turn: guidance
+      ? runs + (guidance.earlierScenarioRuns?.[scenario.name] ?? 0)
+      : fresh.fork('turn').uint32(),
+    isFirstTry: guidance !== undefined && runs < (scenario.firstRuns ?? 0),
     ...(isSwarm && guidance?.pendingFaults.size ? { pending: [...guidance.pendingFaults] } : {}),
   };
-  const { turn, pending = [] } = inputs;
+  const { turn, isFirstTry, pending = [] } = inputs;
   const stream = streamOf(inputs);
   const random = randomOf(inputs.seed).fork(stream);
   const isSurvey = pending.length > 0;
-  const isFirstTry = guidance !== undefined && turn < (scenario.firstRuns ?? 0);
 
   // 2. The cluster size. Small clusters are cheapest, and a single node has no peers that hide a loss.
   const [tiny, clusters] = [sizes.filter((size) => !isCluster(size)), sizes.filter(isCluster)];

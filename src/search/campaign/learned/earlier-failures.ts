@@ -85,8 +85,7 @@ export class EarlierFailures {
     const origin = inputs ? { scenario: scenario!, inputs } : this.all.find((one) => one.id === id)?.origin;
     const reduction = this.findings.reductions.values().find(({ run }) => run === smallest);
     const { original: _, fingerprint, ...kept } = reduction ?? {};
-    const reduced = fingerprint &&
-      !reduction?.isUnfinished && { build: buildId(), fingerprint, reduction: kept };
+    const reduced = fingerprint && { build: buildId(), fingerprint, reduction: kept };
     return {
       id,
       test: testKeyOf(this.specs.get(fastest.testId)!),

@@ -17,6 +17,7 @@ const inputs = z.object({
   seed: z.union([z.number(), z.string()]),
   attempt: count,
   turn: count,
+  isFirstTry: z.boolean(),
   pending: names.optional(),
   boot: z.object({ seed: z.string(), number: count }).optional(),
 });
