@@ -1,15 +1,15 @@
+import { utimesSync } from 'node:fs';
 import { basename } from 'node:path';
 import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
-import type { Campaign, CampaignTest, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
+import type { Campaign, CampaignTest, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import { plainTest, testIdOf } from '../../core/spec/campaign/test-id.ts';
 import { supplySecrets } from '../../core/spec/secret-parameters.ts';
-import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
+import { hasNonFlagSettings, type TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
-import { startsSlowly } from '../../run/snapshots/boot.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
-import { StoreError } from '../../store/store-error.ts';
+import { StoreError, withStoreErrors } from '../../store/store-error.ts';
 import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
 import { causesOf, subjectOf, systemOf } from '../findings/causes.ts';
 import type { Finding, Reduction } from '../findings/finding.ts';
@@ -41,9 +41,6 @@ import { Scheduler } from './scheduler.ts';
 import { StoppedRuns } from './stopped-runs.ts';
 import { readResults, readRun, storedResults, storedRun } from './stored-names.ts';
 import { Tally } from './tally.ts';
-
-/** The number of runs that share a boot of slow servers, on each thread. Fewer would spend much of the time on boots, and more would try few settings. */
-const RUNS_PER_BOOT = 8;
 
 /** A line of the campaign's index. `at` is when the run ended, in ms since the campaign began. */
 type IndexLine = RunSummary & { readonly at: number };
@@ -92,8 +89,6 @@ export class CampaignResults {
   private readonly began = performance.now();
   /** The real time that earlier processes spent on the resumed runs, in ms. */
   private earlierElapsed = 0;
-  /** Whether the latest run was drawn for the survey. */
-  protected isSurveying = true;
 
   /** Opens the campaign in the store. Throws a `UsageError` when another process runs it. */
   constructor(
@@ -236,38 +231,6 @@ export class CampaignResults {
   /** Real time of this process alone, ms. */
   get elapsedNow(): number {
     return performance.now() - this.began;
-  }
-
-  /** Guides the next draw of a general campaign, beside these active runs. With a fixed set of runs, each run must depend on its seed alone. */
-  protected guidanceBeside(
-    active: readonly RunParts[],
-    threads: number,
-    avoided?: Guidance['avoided'],
-  ): Guidance | undefined {
-    if (!this.isGeneral || !this.isOpenEnded) return undefined;
-    const { draws, avoidance } = this.tally;
-    const scenarioRuns = new Map(draws.scenarioRuns);
-    for (const { scenario } of active) scenarioRuns.set(scenario, (scenarioRuns.get(scenario) ?? 0) + 1);
-    const held = active.flatMap(({ faults = [] }) => faults);
-    const pending = draws.pendingIn(this.campaign.tests).filter((fault) => !held.includes(fault));
-    // The survey begins where earlier campaigns have left off.
-    const untried = pending.filter((fault) => !draws.surveyedEarlier.has(fault));
-    const pendingFaults = new Set(untried.length > 0 ? untried : pending);
-    // A follow-up would not test what the survey lacks.
-    const rareRuns = this.isSurveying ? [] : this.tally.rareRuns.weighted;
-    const isSlow =
-      this.tally.hasSlowStart ||
-      this.campaign.tests.some(({ resolved }) => resolved.kind === 'system' && startsSlowly(resolved));
-    // Each thread has its own snapshots.
-    const bootOf = (boot: string) => Math.floor((draws.bootRuns.get(boot) ?? 0) / (RUNS_PER_BOOT * threads));
-    return {
-      scenarioRuns,
-      earlierScenarioRuns: draws.earlierScenarioRuns,
-      pendingFaults,
-      rareRuns,
-      avoided: avoided ?? avoidance.draw(),
-      ...(isSlow && { bootOf }),
-    };
   }
 
   /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
@@ -428,6 +391,14 @@ export class CampaignResults {
     return changed && line.valid === 'crashed' ? this.store.keepSpec(spec, logs) : undefined;
   }
 
+  /** Dates the run back, so that a failure stays the newest run, which `momus show` shows by default. */
+  private keepLead(spec: TestSpec, reason: string): string {
+    const run = this.store.keepSpec(spec, {}, reason);
+    const began = new Date(this.startedAt);
+    withStoreErrors(this.store.folder, () => utimesSync(this.store.folderOf(run), began, began));
+    return run;
+  }
+
   private count({ seen: _, ...line }: RunSummary): Finding[] {
     this.costs.add(line);
     this.series?.add(line);
@@ -445,9 +416,7 @@ export class CampaignResults {
 
   /** Records why the campaign has ended. Returns `store` instead if its results could not be stored. */
   protected end(ending: Ending): Ending {
-    const leads = this.persist(() =>
-      this.leads.select((spec, reason) => this.store.keepSpec(spec, {}, reason)),
-    );
+    const leads = this.persist(() => this.leads.select((spec, reason) => this.keepLead(spec, reason)));
     if (ending !== 'interrupted' && this.tally.total.operations > 0)
       this.persist(() =>
         this.series?.save(

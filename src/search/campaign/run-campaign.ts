@@ -11,6 +11,7 @@ import type { Waiting } from '../findings/reduction-queue.ts';
 import { CampaignResults } from './campaign-results.ts';
 import type { Ending } from './campaign-state.ts';
 import type { Chunk, Executor, RunSummary } from './chunk.ts';
+import { guidanceFrom } from './guidance.ts';
 import type { EarlierFailure } from './learned/earlier-failures.ts';
 import { FailoverCache } from './learned/failover-cache.ts';
 import { FIRST_RUN_STALL } from './stopped-runs.ts';
@@ -66,6 +67,8 @@ export class CampaignRun extends CampaignResults {
   /** Whether the time limit applies although no run has finished: a run hangs, or a search has made a trial. */
   private mayStopFirstRun = false;
   private isStopped = false;
+  /** Whether the latest run was drawn for the survey. */
+  private isSurveying = true;
   /** The number of active replays of earlier failures. */
   private replaying = 0;
   /** The number of runs that wait for a failover probe. */
@@ -218,11 +221,12 @@ export class CampaignRun extends CampaignResults {
       const chunk = await this.earlierFailures.replayOf(failure);
       if (chunk !== undefined) {
         const [report] = await executor.perform(chunk);
+        if (report === undefined || this.failure !== undefined) return;
+        const { valid, isHang } = report.line;
+        if (valid === false || isHang) this.announce(this.storeRecurrence(failure, report, chunk), listener);
         // The next campaign tries again.
-        if (report === undefined || report.line.valid === 'crashed' || this.failure !== undefined) return;
-        if (report.line.valid === false)
-          this.announce(this.storeRecurrence(failure, report, chunk), listener);
-        else if (origin) this.tally.rareRuns.addFormerFailure(origin.scenario, origin.inputs);
+        if (valid === 'crashed') return;
+        if (valid !== false && origin) this.tally.rareRuns.addFormerFailure(origin.scenario, origin.inputs);
       }
       this.earlierFailures.settle(failure);
     } finally {
@@ -246,12 +250,16 @@ export class CampaignRun extends CampaignResults {
     return isTight ? threadsOf(executor) - reserved : executor.capacity();
   }
 
+  /** With a fixed set of runs, each run must depend on its seed alone. */
   private guidance(executor: Executor, avoided?: Guidance['avoided']): Guidance | undefined {
-    return this.guidanceBeside(
-      [...this.activeChunks.values()].filter((parts) => parts !== undefined),
-      threadsOf(executor),
+    if (!this.isGeneral || !this.isOpenEnded) return undefined;
+    return guidanceFrom(this.tally, {
+      tests: this.campaign.tests,
+      active: [...this.activeChunks.values()].filter((parts) => parts !== undefined),
+      threads: threadsOf(executor),
+      isSurveying: this.isSurveying,
       avoided,
-    );
+    });
   }
 
   private async reduce(waiting: Waiting, executor: Executor, listener: CampaignListener, isFinal: boolean) {

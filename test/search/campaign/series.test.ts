@@ -217,6 +217,17 @@ test('the rarest errors are leads, each with a stored spec, and the campaign sti
   expect(spec).toMatchObject({ seed: specs[6]!.seed, nemeses: specs[6]!.nemeses, timeLimit: 1e9 });
 });
 
+test('a failure stays the newest run, although leads are stored after it', async () => {
+  const { night, store } = seriesIn('newest');
+  let runs = 0;
+  const { leads, findings } = await night({
+    runs: 10,
+    fails: () => (++runs === 5 ? 'lost' : undefined),
+    reports: (n) => (n === 7 ? withError('server', 2, 'error: once') : undefined),
+  });
+  expect(store.ids()).toEqual([findings.findings[0]!.smallest, leads[0]!.run]);
+});
+
 test('runs get a cost limit once they have peers, also from earlier campaigns', async () => {
   const { night } = seriesIn('costs');
   const limits = async () =>
