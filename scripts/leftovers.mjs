@@ -195,8 +195,9 @@ function processes() {
         const marks = ['environ', 'cgroup', 'cmdline'].map((file) =>
           readFileSync(`/proc/${pid}/${file}`, 'latin1'),
         );
+        // The random name of a temporary directory may begin with digits too.
         const run =
-          /\0?MOMUS_RUN=(\d+)/.exec(marks[0])?.[1] ?? /momus-(\d+)/.exec(marks.slice(1).join('\n'))?.[1];
+          /\0?MOMUS_RUN=(\d+)/.exec(marks[0])?.[1] ?? /momus-(\d+)\b/.exec(marks.slice(1).join('\n'))?.[1];
         const [state, parent] = readFileSync(`/proc/${pid}/stat`, 'latin1')
           .replace(/^.*\) /, '')
           .split(' ');
