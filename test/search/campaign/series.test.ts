@@ -7,6 +7,7 @@ import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import { resolveStoredSpec } from '../../../src/run/stored-runs/resolve-stored-spec.ts';
 import type { Chunk, RunReport } from '../../../src/search/campaign/chunk.ts';
+import { EarlierFailures } from '../../../src/search/campaign/learned/earlier-failures.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
 import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
 import { Store } from '../../../src/store/store.ts';
@@ -151,6 +152,20 @@ test('a rare failure fails every campaign until it is fixed, and then gets follo
   expect([fixed.exitCode, runsIn('replaying', fixed)]).toEqual([0, 1]);
   expect(fixed.run.tally.draws.followUps).toBeGreaterThan(0);
   expect(runsIn('replaying', await night({ runs: 1 }))).toBe(0);
+});
+
+test('a reduced failure is replayed in its own test, although the fastest run had another workload', async () => {
+  const { night, store } = seriesIn('workloads');
+  const { tally } = (await night({ runs: 8, fails: () => 'lost' })).run;
+  const finding = tally.findings.all[0]!;
+  const otherTest = tally.specs.keys().find((id) => id !== finding.fastest.testId)!;
+  const { workload } = tally.specs.get(otherTest)!;
+  const run = store.keepSpec({ ...tally.specs.get(otherTest)!, seed: 99 });
+  const reductions = new Map([['', { run, original: { testId: otherTest } }]]);
+  const findings = { all: [{ ...finding, smallest: run }], reductions };
+  const failures = new EarlierFailures(store, { findings, specs: tally.specs } as never, []);
+  const replay = await failures.replayOf(failures.learned([])[0]!);
+  expect(replay).toMatchObject({ testId: otherTest, spec: { workload, seed: 99 } });
 });
 
 test('a failure is replayed with the current values of the variables that the module reads', async () => {

@@ -84,11 +84,12 @@ export class EarlierFailures {
     const { scenario, inputs } = fastest.parts ?? {};
     const origin = inputs ? { scenario: scenario!, inputs } : this.all.find((one) => one.id === id)?.origin;
     const reduction = this.findings.reductions.values().find(({ run }) => run === smallest);
-    const { original: _, fingerprint, ...kept } = reduction ?? {};
+    // The reduced run may belong to another test than the fastest run.
+    const { original = fastest, fingerprint, ...kept } = reduction ?? {};
     const reduced = fingerprint && { build: buildId(), fingerprint, reduction: kept };
     return {
       id,
-      test: testKeyOf(this.specs.get(fastest.testId)!),
+      test: testKeyOf(this.specs.get(original.testId)!),
       spec,
       origin,
       ...(reduced && { reduced }),
