@@ -147,11 +147,11 @@ export class Interpreter {
     this.free = this.threads;
   }
 
-  /** Records why the world cannot continue. The operations in flight stay open, and the clients are left to `World.stop`. */
-  abort(observation: Observation): void {
+  /** Ends the history, and records why the world cannot continue. The operations in flight stay open, and the clients are left to `World.stop`. */
+  abort(...reasons: Observation[]): void {
     this.endPlay();
     this.busy.clear();
-    this.observations.push(observation);
+    this.observations.push(...reasons);
     this.recordObservations();
   }
 

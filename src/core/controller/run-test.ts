@@ -1,5 +1,6 @@
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
+import { CostError } from '../errors/cost-error.ts';
 import { LivelockError } from '../errors/livelock-error.ts';
 import { StartError, UnsupportedStartError } from '../errors/start-error.ts';
 import type { NodeId } from '../faults/fault.ts';
@@ -99,6 +100,7 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
     });
   } catch (error) {
     if (error instanceof LivelockError) interpreter.abort(error.event);
+    else if (error instanceof CostError) interpreter.abort();
     else {
       // Ignore errors from `stop`: after a failure the world may be unable to stop, and the original error matters more.
       await world.stop().catch(() => {});

@@ -70,6 +70,8 @@ export interface UnjudgedRun {
   readonly readyAt?: Nanos | undefined;
   /** The time limit, if the run has lowered it because it took too long. */
   readonly timeLimit?: Nanos | undefined;
+  /** Whether the run was ended at its `CostLimit`, so that its history is incomplete. */
+  readonly isTooCostly?: boolean | undefined;
   /** The coverage of a steered run. */
   readonly moments?: Moments | undefined;
   /** Verdicts of the checkers that a function test has called. */

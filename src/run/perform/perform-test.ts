@@ -28,6 +28,7 @@ import { withFallbacks } from '../snapshots/fallbacks.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
+import { type CostLimit, CostWatch } from './cost-limit.ts';
 import { type CpuProfile, withRepetition } from './cpu/cpu-profile.ts';
 import { CpuProfiler } from './cpu/cpu-profiler.ts';
 import { EarlyCutoff } from './early-cutoff.ts';
@@ -57,6 +58,8 @@ export interface PerformListeners
   readonly snapshots?: SnapshotUse | undefined;
   /** The real time in ms that a run of servers should not exceed; see `EarlyCutoff`. The runs of a search ignore it. */
   readonly maxTime?: number | undefined;
+  /** The cost at which a run of servers ends at once. The further runs that decide an outage have no limit. */
+  readonly costLimit?: CostLimit | undefined;
 }
 
 /**
@@ -85,6 +88,7 @@ async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListene
 
 async function performSystemTest(resolved: SystemTest, listeners: PerformListeners): Promise<UnjudgedRun> {
   const run = await performOnce(resolved, listeners, {});
+  if (run.isTooCostly) return run;
   if (await isRejected(resolved, run, listeners)) throw new StartError(run.startError);
   if (run.questions === undefined || !isSimulated(resolved.spec.world) || listeners.halt) return run;
   const snapshots = listeners.snapshots === 'boot' ? 'boot' : undefined;
@@ -135,10 +139,10 @@ function performOnce(
 ): Promise<UnjudgedRun> {
   const { spec } = resolved;
   const needsProcess = resolved.servers || listeners.onMessage !== undefined;
-  const { folder, snapshots, maxTime } = listeners;
+  const { folder, snapshots, maxTime, costLimit } = listeners;
   if (needsProcess && isSimulated(spec.world) && !hasInternalsFlags())
     return performInWorker(
-      { module: import.meta.url, spec, folder, snapshots, maxTime, variation },
+      { module: import.meta.url, spec, folder, snapshots, maxTime, costLimit, variation },
       listeners,
     );
   return performWithLedger(resolved, listeners, { variation });
@@ -168,12 +172,14 @@ async function performHere(
 ): Promise<UnjudgedRun> {
   const { spec } = resolved;
   const profiler = spec.world === 'virtual' ? new CpuProfiler() : undefined;
+  const costs = new CostWatch(listeners.costLimit);
+  const watchers = [costs, profiler];
   const {
     world: bare,
     random,
     coverage,
     boot,
-  } = await worldFor(resolved, listeners, ledger, resumable, profiler);
+  } = await worldFor(resolved, listeners, ledger, resumable, watchers);
   const { world: sabotaged, saboteur } = sabotagedWorld(bare, sabotageOf(spec));
 
   const onEvent = listeners.onEvent && wrapAsHostCode(listeners.onEvent);
@@ -185,7 +191,7 @@ async function performHere(
   const cutoff = new EarlyCutoff(spec.timeLimit, listeners.maxTime);
   const { timeLimitAfter } = cutoff;
   const plan = { ...planFor(resolved, world, random, coverage, monitors.liveness), timeLimitAfter };
-  const attached = resumable?.attach({ plan, monitors, cutoff, boot: boot!, cues: coverage });
+  const attached = resumable?.attach({ plan, monitors, cutoff, costs, boot: boot!, cues: coverage });
   const {
     history: recorded,
     artifacts,
@@ -214,6 +220,7 @@ async function performHere(
     variables: artifacts.variables,
     sabotaged: saboteur?.log,
     timeLimit: cutoff.timeLimit,
+    isTooCostly: costs.isExceeded,
   };
 }
 
@@ -223,7 +230,7 @@ async function worldFor(
   listeners: PerformListeners,
   ledger: ProgramLedger,
   resumable: Resumable | undefined,
-  profiler: CpuProfiler | undefined,
+  watchers: readonly (CostWatch | CpuProfiler | undefined)[],
 ): Promise<{ world: World; random: RandomStream; coverage: Coverage | undefined; boot: Boot | null }> {
   const { spec } = resolved;
   if (spec.world === 'running' && isDryRun())
@@ -241,7 +248,7 @@ async function worldFor(
     lineFileOf: ledger.lineFileOf,
     onDeployed: (deployment) => ledger.configure(deployment, resolved.topology),
     onTraced(run) {
-      profiler?.attach(run);
+      for (const watcher of watchers) watcher?.attach(run);
       resumable?.onTraced(run);
     },
   });
@@ -250,7 +257,7 @@ async function worldFor(
 
 /** The entry point in the process that `performTest` starts, which has access to Node's internal bindings. */
 export async function perform(
-  { spec, folder, snapshots, maxTime, variation }: RunSpecRequest,
+  { spec, folder, snapshots, maxTime, costLimit, variation }: RunSpecRequest,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
 ): Promise<SpecResult> {
   const registry = await registryWith(spec);
@@ -262,6 +269,7 @@ export async function perform(
       use: snapshots,
       variation,
       maxTime: snapshots === 'boot' ? maxTime : undefined,
+      costLimit,
       resolve,
       listeners,
       perform: (resumable, own) =>
@@ -270,7 +278,7 @@ export async function perform(
     if (result !== null) return result;
   }
   const resolved = resolve(spec);
-  const run = () => performWithLedger(resolved, { folder, maxTime, ...listeners }, { variation });
+  const run = () => performWithLedger(resolved, { folder, maxTime, costLimit, ...listeners }, { variation });
   return withFallbacks(resultOf(await asserting(resolved, run)));
 }
 

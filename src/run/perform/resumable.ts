@@ -2,6 +2,7 @@ import type { TestPlan } from '../../core/controller/run-test.ts';
 import type { Coverage } from '../../core/coverage/coverage.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import type { Boot } from '../snapshots/boot.ts';
+import type { CostWatch } from './cost-limit.ts';
 import type { EarlyCutoff } from './early-cutoff.ts';
 import type { TestMonitors } from './test-monitors.ts';
 
@@ -10,6 +11,7 @@ export interface RunParts {
   readonly plan: TestPlan;
   readonly monitors: TestMonitors;
   readonly cutoff: EarlyCutoff;
+  readonly costs: CostWatch;
   readonly boot: Boot;
   readonly cues: Coverage | undefined;
 }

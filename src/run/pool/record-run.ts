@@ -1,4 +1,3 @@
-import { MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { encodeHistory } from '../../../histories/encode.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
@@ -21,7 +20,6 @@ import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
-import { exceeds } from './cost-limit.ts';
 import { Recorder } from './recorder.ts';
 import { ReturnedLogs } from './returned-logs.ts';
 import { ProgressMeter } from './run-progress.ts';
@@ -33,6 +31,7 @@ import {
   type RunResult,
   type RunTask,
   STALLED,
+  type StoppedRun,
   timeLeftOf,
 } from './run-task.ts';
 
@@ -48,13 +47,11 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
   const began = performance.now();
   let logs: ReturnedLogs | undefined;
   let stall: Stall | undefined;
-  let watch: StopWatch | undefined;
-  const stoppedRun = (): RunResult => ({
+  const stoppedRun = (): StoppedRun => ({
     state: 'stopped',
     seed,
     run: recorder.run,
     ...(stall && { stall, logs: logs?.read() }),
-    ...(watch?.isTooCostly() && { excessiveCost: performance.now() - began, logs: logs?.read() }),
   });
   const onStall = (current: Stall | null): void => {
     stall = current ?? undefined;
@@ -71,7 +68,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true, task.lastSeed ?? task.seeds.at(-1));
     const reportsEvents = resolved.kind === 'system' && (snapshots === undefined || snapshots === 'none');
-    watch = watchStop(resolved, task, recorder, meter, reportsEvents);
+    const watch = watchStop(resolved, task, recorder, meter);
     meter.begin(resolved.spec.timeLimit, unconfirmed ? 'repeating' : reportsEvents ? 'starting' : 'running');
     const storesLogs = keep === 'failures' && !isMutant;
     const wantsLogs =
@@ -83,6 +80,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
       folder,
       snapshots,
       maxTime: unconfirmed === undefined ? timeLeftOf(task) : undefined,
+      costLimit: unconfirmed === undefined ? task.costLimit : undefined,
       onStall,
       trialInputs: task.trialInputs,
     }).finally(watch.end);
@@ -100,14 +98,19 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const { crash, isFromSnapshot } = performed;
     // Complete logs are not worth the cost of repeating a livelock.
     const readLogs = (maxBytes?: number) => logs?.read(maxBytes) ?? performed.logs;
+    const asPerformed = { ...task, spec: { ...task.spec, ...(timeLimit && { timeLimit }) } };
+    if (performed.isTooCostly) {
+      const excessiveCost = performance.now() - began;
+      if (outcome.valid !== false) return { ...stoppedRun(), excessiveCost, logs: readLogs() };
+      // Only the whole run replays, and its end may explain what looks like a violation now.
+      const unlimited = { ...asPerformed, maxTime: undefined, costLimit: undefined, skipsSnapshots: true };
+      const whole = await recordRun(seed, unlimited, store);
+      return whole.state === 'judged' ? { ...whole, took: whole.took + excessiveCost } : whole;
+    }
     const lacksLogs = wantsLogs && logs === undefined && performed.logs === undefined;
     const isDeferred = task.isTrial || (task.skipsConfirmation && isFromSnapshot);
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !isDeferred) {
-      const repeated = await recordRun(
-        seed,
-        { ...task, spec: { ...task.spec, ...(timeLimit && { timeLimit }) }, unconfirmed: outcome },
-        store,
-      );
+      const repeated = await recordRun(seed, { ...asPerformed, unconfirmed: outcome }, store);
       const isProfiled = repeated.state === 'judged' && performed.cpu !== undefined;
       return isProfiled ? { ...repeated, cpu: withRepetition(performed.cpu, repeated.cpu) } : repeated;
     }
@@ -157,8 +160,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
-    if ((isAborted(task.signs) || watch?.isTooCostly()) && !(error instanceof InvariantError))
-      return stoppedRun();
+    if (isAborted(task.signs) && !(error instanceof InvariantError)) return stoppedRun();
     const message =
       describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
     recorder.fail(message);
@@ -201,12 +203,11 @@ async function judgeWatched(
   }
 }
 
-/** Listeners that record a run, and stop it when the pool sets the `STOP` flag or it exceeds its `costLimit`. */
+/** Listeners that record a run, and stop it when the pool sets the `STOP` flag. */
 interface StopWatch {
   readonly listeners: PerformListeners;
   /** Whether the run was stopped at an event. */
   stopped(): boolean;
-  isTooCostly(): boolean;
   end(): void;
 }
 
@@ -218,29 +219,17 @@ function watchStop(
   task: RunTask,
   recorder: Recorder,
   meter: ProgressMeter,
-  reportsEvents: boolean,
 ): StopWatch {
-  const { signs, costLimit } = task;
-  const began = performance.now();
+  const { signs } = task;
   let stopped = false;
-  let isTooCostly = false;
-  // A run that reports no events may have reached the end of an outage.
-  let simulated = reportsEvents ? 0 : resolved.spec.timeLimit + MAX_OUTAGE;
-  const mustStop = (): boolean => {
-    // A concluding run may hold a failure, and the watchdog reports a stalled run as a hang.
-    const isExempt = Atomics.load(signs, CONCLUDING) !== 0 || Atomics.load(signs, STALLED) !== 0;
-    isTooCostly ||=
-      costLimit !== undefined && !isExempt && exceeds(costLimit, performance.now() - began, simulated);
-    return isTooCostly || isAborted(signs);
-  };
   const controller = new AbortController();
   // Also poll the flag, because a run may go a long time without an event.
   const timer = blocksThread(resolved)
     ? undefined
-    : setInterval(() => mustStop() && controller.abort(), POLL_INTERVAL);
+    : setInterval(() => isAborted(signs) && controller.abort(), POLL_INTERVAL);
   const heartbeat = (): 'stop' | undefined => {
     Atomics.add(signs, HEARTBEAT, 1);
-    stopped ||= isTooCostly || isAborted(signs);
+    stopped ||= isAborted(signs);
     return stopped ? 'stop' : undefined;
   };
   return {
@@ -252,7 +241,6 @@ function watchStop(
         if (stopped) return;
         recorder.append(op);
         meter.onEvent(op);
-        simulated = op.time;
         return heartbeat();
       },
       onRepetition() {
@@ -262,7 +250,6 @@ function watchStop(
       },
     },
     stopped: () => stopped,
-    isTooCostly: () => isTooCostly,
     end: () => clearInterval(timer),
   };
 }

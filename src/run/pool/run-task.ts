@@ -14,10 +14,10 @@ import type { SeenError } from '../judging/behaviours.ts';
 import type { RunCoverage } from '../judging/run-coverage.ts';
 import type { MutantFate } from '../mutants/fate.ts';
 import type { Survey } from '../mutants/survey.ts';
+import type { CostLimit } from '../perform/cost-limit.ts';
 import type { CpuProfile } from '../perform/cpu/cpu-profile.ts';
 import type { Blame } from '../perform/describe-error.ts';
 import type { PerformListeners } from '../perform/perform-test.ts';
-import type { CostLimit } from './cost-limit.ts';
 
 /**
  * Which runs are stored.
@@ -59,7 +59,7 @@ export interface SeedRuns {
   readonly maxTime?: number | undefined;
   /** The time by which such a run should be over, in ms since 1970. No run begins after it. */
   readonly deadline?: number | undefined;
-  /** The cost at which such a run is stopped without a verdict. */
+  /** The cost at which such a run is stopped without a verdict, unless its history so far has a violation. */
   readonly costLimit?: CostLimit | undefined;
 }
 

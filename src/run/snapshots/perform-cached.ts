@@ -31,13 +31,13 @@ interface RunListeners {
   readonly onHappening?: HappeningListener | undefined;
 }
 
-export interface CachedTask extends Pick<Job, 'spec' | 'variation' | 'maxTime'> {
+export interface CachedTask extends Pick<Job, 'spec' | 'variation' | 'maxTime' | 'costLimit'> {
   readonly use: SnapshotUse;
   /** The listeners are called only after the run ends, so that they receive nothing from an attempt that has to be repeated. */
   readonly listeners: RunListeners;
   resolve(spec: TestSpec): SystemTest;
   /** Performs the spec from time zero. */
-  perform(resumable: Resumable, own: RunListeners & Pick<Job, 'maxTime'>): Promise<SpecResult>;
+  perform(resumable: Resumable, own: RunListeners & Pick<Job, 'maxTime' | 'costLimit'>): Promise<SpecResult>;
 }
 
 /** A completed run. Plain data. */
@@ -53,7 +53,7 @@ let recentBranchPoints: readonly string[] = [];
 
 /** Performs a spec from the latest snapshot that fits, and leaves snapshots for similar specs. Returns null if it must run without snapshots. */
 export async function performCached(task: CachedTask): Promise<SpecResult | null> {
-  const { spec, use, variation, maxTime } = task;
+  const { spec, use, variation, maxTime, costLimit } = task;
   const resolved = task.resolve(spec);
   const revisited = use === 'branch' ? revisitedMoments(spec) : [];
   // An exploration's branch takes a boot snapshot only if the boot is slow, because most branch points are used only once.
@@ -71,7 +71,7 @@ export async function performCached(task: CachedTask): Promise<SpecResult | null
           : momentsFor(resolved, from);
       const moments = candidates.filter((moment) => moment >= from);
       const slots = freeSlots(moments.length + (snapshot || !takesBoot ? 0 : 1));
-      return { spec, variation, maxTime, moments, slots };
+      return { spec, variation, maxTime, costLimit, moments, slots };
     },
     start: (job, channel) => start(task, job, channel, takesBoot),
   });
@@ -116,6 +116,7 @@ function start(task: CachedTask, job: Job, channel: Channel, takesBoot: boolean)
   const happenings: Happening[] = [];
   const performed = task.perform(run, {
     maxTime: job.maxTime,
+    costLimit: job.costLimit,
     onEvent: (event) => void run.events.push(event),
     onHappening:
       task.listeners.onHappening && ((happening) => void (channel.isInFork || happenings.push(happening))),

@@ -10,6 +10,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { Lan } from '../../worlds/sim/sockets/lan.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
+import type { CostLimit } from '../perform/cost-limit.ts';
 import { rejectUnsupportedFaults } from '../perform/fault-kinds.ts';
 import type { Resumable, RunParts } from '../perform/resumable.ts';
 import type { Channel } from './channel.ts';
@@ -34,6 +35,7 @@ export interface Job {
   /** With a variation or a real time limit, the run can resume only a snapshot of the boot. */
   readonly variation?: Variation | undefined;
   readonly maxTime?: number | undefined;
+  readonly costLimit?: CostLimit | undefined;
   /** The virtual times at which to take snapshots, in addition to the boot snapshot. */
   readonly moments: readonly Nanos[];
   /** The unused slots of the channel. */
@@ -155,6 +157,7 @@ export class ResumableRun implements Resumable {
           );
           this.job = job;
           this.taken = [];
+          this.parts.costs.continueAs(job.costLimit);
           if (keepsPlan)
             this.log.current.plan.random.branch!.replace(job.spec.branch, job.spec.steering!.branches);
           else this.resume(job, moment.start === null);

@@ -1,5 +1,6 @@
 import { SECOND } from '../../core/world/nanos.ts';
-import type { CostLimit } from '../../run/pool/cost-limit.ts';
+import type { CostLimit } from '../../run/perform/cost-limit.ts';
+import { median } from '../median.ts';
 import type { RunSummary } from './chunk.ts';
 
 /** The limits, as multiples of the median run and of the real time that a run should not exceed. */
@@ -32,8 +33,7 @@ export class RunCosts {
   /** The limit for a run with this `Chunk.maxTime`. Undefined until enough runs have finished. */
   limitFor(maxTime: number): CostLimit | undefined {
     if (this.recent.length < PEERS.least) return undefined;
-    const limitOf = (part: keyof CostLimit) =>
-      FACTOR[part] * this.recent.map((cost) => cost[part]).sort((a, b) => a - b)[this.recent.length >> 1]!;
+    const limitOf = (part: keyof CostLimit) => FACTOR[part] * median(this.recent.map((cost) => cost[part]));
     return {
       total: Math.max(MIN_TOTAL, FACTOR.maxTime * maxTime, limitOf('total')),
       perSecond: limitOf('perSecond'),

@@ -36,7 +36,7 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
   });
 }
 
-/** A run that was stopped for its cost may hide a violation, so its verdict is unknown. */
+/** The rest of a run that was stopped for its cost may have a violation, so its verdict is unknown. */
 function costlyReport(origin: Origin, { seed, excessiveCost, logs }: StoppedRun): RunReport {
   const reason = `unknown: too costly a run, stopped after ${Math.round(excessiveCost! / 1e3)} s`;
   const names = { [reason]: 'campaign:excessive-cost' };

@@ -14,6 +14,7 @@ import {
   trialsByKind,
 } from '../../core/world/sites.ts';
 import { SiteFile } from '../../store/site-file.ts';
+import { median } from '../median.ts';
 
 /** A site is forgotten after this many campaigns that have not reached it, as after a new build of the server. */
 const MAX_IDLE = 10;
@@ -214,8 +215,4 @@ function tableName(spec: TestSpec): string {
   return qualifiers.length === 0
     ? name
     : `${name}-${createHash('sha256').update(JSON.stringify(qualifiers)).digest('hex').slice(0, 6)}`;
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
 }

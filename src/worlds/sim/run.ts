@@ -20,6 +20,9 @@ import type { Simulation } from './simulation.ts';
 /** The simulation yields to Node.js's event loop after this many events, for signals and progress bars. */
 const EVENTS_PER_YIELD = 100_000;
 
+/** The number of events between two calls of `Simulation.onProgress`. */
+const EVENTS_PER_PROGRESS = 32;
+
 // Captured now, because a program may replace the globals.
 const nextTick = process.nextTick.bind(process);
 
@@ -104,6 +107,7 @@ function runMainLoop(sim: Simulation, watch: Watch): Promise<void> {
             );
           THREAD.signs[EVENTS]!++;
           const mustYield = ++events === EVENTS_PER_YIELD;
+          if (events % EVENTS_PER_PROGRESS === 0) sim.onProgress?.();
           if (mustYield) {
             events = 0;
             if (sim.now === lastYieldAt) throw timeStandsStill(sim.now, currentNode(sim));

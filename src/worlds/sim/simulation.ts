@@ -62,6 +62,8 @@ export class Simulation {
   readonly hostWork: (() => Promise<void>)[] = [];
   /** Whether the run is finished, regardless of the remaining events. */
   isOver: () => boolean = () => false;
+  /** Called between events, many times in each second of real time. It may throw to end the run. */
+  onProgress: (() => void) | undefined;
   /** Whether new faults are suppressed and only repairs are applied, because the user is inspecting the run (`HaltedRun`). */
   isSpared = false;
   /** Whether a power loss has struck a machine in this run, or has been aimed at an event. */

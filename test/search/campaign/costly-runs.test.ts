@@ -1,8 +1,7 @@
 // @module-tag slow
 import { writeFileSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
-import type { CostLimit } from '../../../src/run/pool/cost-limit.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { localExecutor } from '../../../src/search/campaign/local-executor.ts';
@@ -11,60 +10,69 @@ import { TRACING } from '../../suite/requirements.ts';
 
 const temporary = temporaryFolder();
 
-test.runIf(TRACING.isMet())(
-  'a run that exceeds both parts of its cost limit is unknown and keeps its logs',
-  async () => {
-    const system = temporary('busy.mjs');
-    writeFileSync(
-      system,
-      `const elements = [];
-      export const system = {
-        name: 'busy', about: 'a set beside a busy server', worlds: ['virtual'],
-        assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
-        guarantees: { safety: ['linearizable'], liveness: [] },
-        serves: { set: ['add', 'read'] },
-        deploy: () => ({
-          nodes: { default: 1, min: 1, max: 1 },
-          startsWithin: 1e9,
-          processes: () => [{ name: 'server', command: ['sh', '-c', 'echo started; while sleep 0.1; do :; done'] }],
-          ready: async () => true,
-          newClient: () => ({
-            async open() {},
-            async invoke({ f, value }) {
-              if (f === 'add' && !elements.includes(value)) elements.push(value);
-              return { type: 'ok', value: f === 'add' ? value : [...elements] };
-            },
-            async close() {},
-          }),
+/** Returns a function that runs a set beside a busy server. */
+function busySystem(losesWrites: boolean) {
+  const system = temporary(`busy-${losesWrites}.mjs`);
+  writeFileSync(
+    system,
+    `const elements = new Set();
+    export const system = {
+      name: 'busy', about: 'a set beside a busy server', worlds: ['virtual'], slowStart: true,
+      assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+      guarantees: { safety: ['linearizable'], liveness: [] },
+      serves: { set: ['add', 'read'] },
+      deploy: () => ({
+        nodes: { default: 1, min: 1, max: 1 },
+        startsWithin: 60e9,
+        processes: () => [{
+          name: 'server',
+          // A snapshot needs a boot with many events.
+          command: ['bash', '-c', 'echo started; for i in {1..4000}; do : > /dev/null; done; while sleep 0.1; do :; done'],
+        }],
+        ready: () => new Promise((resolve) => setTimeout(resolve, 500, true)),
+        newClient: () => ({
+          async open() {},
+          async invoke({ f, value }) {
+            if (f === 'add' && !${losesWrites}) elements.add(value);
+            return { type: 'ok', value: f === 'add' ? value : [...elements] };
+          },
+          async close() {},
         }),
-      };`,
-    );
-    const executor = localExecutor(new RunPool({ threads: 1 }));
-    onTestFinished(() => executor.close());
-    const perform = async (timeLimit: number, costLimit: CostLimit) => {
-      const input = { system, seed: 1, timeLimit, rate: 5, nemeses: [] };
-      const { spec } = resolveSpec(input, await registryWith(input));
-      const stopped: unknown[] = [];
-      const chunk = {
-        testId: 'busy',
-        spec,
-        seeds: [1],
-        untilInvalid: false,
-        skipsSnapshots: true,
-        costLimit,
-      };
-      const reports = await executor.perform(chunk, (run) => stopped.push(run));
-      expect(stopped).toEqual([]);
-      return reports;
-    };
-    // The first run also starts the worker process.
-    expect(await perform(1e9, { total: 60_000, perSecond: 0 })).toMatchObject([{ line: { valid: true } }]);
-    const [costly] = await perform(1e15, { total: 3_000, perSecond: 0.001 });
-    expect(costly!.line).toMatchObject({
-      valid: 'unknown',
-      kinds: [expect.stringContaining('too costly')],
-    });
-    expect(costly!.took).toBeGreaterThanOrEqual(3_000);
-    expect(Object.values(costly!.logs!).join()).toContain('started');
-  },
-);
+      }),
+    };`,
+  );
+  const executor = localExecutor(new RunPool({ threads: 1 }));
+  onTestFinished(() => executor.close());
+  return async (timeLimit: number, total: number, skipsSnapshots: boolean) => {
+    const input = { system, seed: 1, timeLimit, rate: 100, nemeses: [] };
+    const { spec } = resolveSpec(input, await registryWith(input));
+    const stopped: unknown[] = [];
+    const costLimit = { total, perSecond: 0.001 };
+    const chunk = { testId: 'busy', spec, seeds: [1], untilInvalid: false, skipsSnapshots, costLimit };
+    const [report] = await executor.perform(chunk, (run) => stopped.push(run));
+    expect(stopped).toEqual([]);
+    return report!;
+  };
+}
+
+describe.runIf(TRACING.isMet()).each([true, false])('with skipsSnapshots %s', (skipsSnapshots) => {
+  test('a run that exceeds both parts of its cost limit is unknown', async () => {
+    const perform = busySystem(false);
+    expect((await perform(1e9, 60_000, skipsSnapshots)).line.valid).toBe(true);
+    const { line, took, logs } = await perform(1e15, 2_000, skipsSnapshots);
+    expect(line).toMatchObject({ valid: 'unknown', kinds: [expect.stringContaining('too costly')] });
+    expect(took).toBeGreaterThanOrEqual(2_000);
+    if (skipsSnapshots) expect(Object.values(logs!).join()).toContain('started');
+    const next = (await perform(1e9, 60_000, skipsSnapshots)).line;
+    expect([next.valid, next.isFromSnapshot === true]).toEqual([true, !skipsSnapshots]);
+  });
+
+  test('a costly run with a violation is completed, and gets its verdict', async () => {
+    const perform = busySystem(true);
+    // By this time, which includes the start of the worker process, every run has lost a write.
+    const { took } = await perform(1e9, 600_000, skipsSnapshots);
+    const { line } = await perform(40e9, took, skipsSnapshots);
+    expect(line.valid).toBe(false);
+    expect(line.nanos).toBeGreaterThan(40e9);
+  });
+});

@@ -72,6 +72,8 @@ export interface RunSpecRequest extends RunOptions {
   readonly snapshots?: SnapshotUse | undefined;
   /** The real time after which the run lowers its time limit, in ms. */
   readonly maxTime?: number | undefined;
+  /** A `CostLimit`. */
+  readonly costLimit?: { readonly total: number; readonly perSecond: number } | undefined;
   readonly variation?: Variation | undefined;
 }
 
@@ -120,6 +122,7 @@ export interface SpecResult {
   readonly readyAt?: Nanos | undefined;
   /** The time limit, if the run has lowered it. */
   readonly timeLimit?: Nanos | undefined;
+  readonly isTooCostly?: boolean | undefined;
   /** Whether the run continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
 }

@@ -134,7 +134,7 @@ export async function runInWorker(
 
 /** Runs a spec whose servers are Node.js programs in a worker process. */
 export async function performInWorker(
-  request: Pick<RunSpecRequest, 'module' | 'spec' | 'folder' | 'snapshots' | 'maxTime' | 'variation'>,
+  request: Omit<RunSpecRequest, 'type' | 'halt' | 'happenings'>,
   listeners: WorkerListeners,
 ): Promise<SpecResult & { readonly history: History }> {
   const timeZone = request.snapshots === undefined ? UTC : FORKING + UTC;
