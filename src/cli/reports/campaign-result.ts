@@ -195,6 +195,7 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
     runs.set(workload, (runs.get(workload) ?? 0) + tally.tests.get(id)!.runs);
   const workloads = [...runs]
     .filter(([, count]) => count > 0)
+    .sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))
     .map(([name, count]) => `${name} ${grouped(count)}`);
   const [struck] = tally.coverage.struck.values();
   const [guarantees = {}] = tally.coverage.guarantees.values();
@@ -216,7 +217,7 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
     }),
     line({ 'runs per workload': workloads }),
     line({
-      'runs near rare behaviour': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
+      'runs near rare errors': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
       'with earlier campaigns': series
         ? [`${counted(series.runs, 'run')} in ${series.campaigns} campaigns`]
         : [],

@@ -141,7 +141,9 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
       fastest.isProbe
         ? 'in an extra run that pauses nodes to measure the failover time'
         : fastest.isRecurrence
-          ? 'in an earlier campaign, and again in a replay'
+          ? valid === false
+            ? 'in an earlier campaign, and again in a replay'
+            : 'in the replay of an earlier failure'
           : 'in an extra run: a trial of a search or of a reduction',
     ),
     ...fact(reference !== undefined, status === 'known' ? 'reason' : 'source', reference),

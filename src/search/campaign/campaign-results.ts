@@ -1,5 +1,4 @@
 import { utimesSync } from 'node:fs';
-import { basename } from 'node:path';
 import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
 import type { Campaign, CampaignTest, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
@@ -11,15 +10,14 @@ import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder
 import type { Store } from '../../store/store.ts';
 import { StoreError, withStoreErrors } from '../../store/store-error.ts';
 import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
-import { causesOf, subjectOf, systemOf } from '../findings/causes.ts';
+import { causesOf } from '../findings/causes.ts';
 import type { Finding, Reduction } from '../findings/finding.ts';
 import type { KnownFinding } from '../findings/known-findings.ts';
 import { ReductionQueue } from '../findings/reduction-queue.ts';
 import { causesFromSummary } from '../findings/summary-causes.ts';
-import { serverVersionOf } from '../findings/upstream.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { buildIdWith } from './build.ts';
-import { labelOf, occurrenceOf } from './campaign-facts.ts';
+import { labelOf, occurrenceOf, subjectsOf, versionsIn } from './campaign-facts.ts';
 import {
   type CampaignFacts,
   type CampaignState,
@@ -33,7 +31,13 @@ import { planOf } from './general/gaps.ts';
 import { Leads } from './general/leads.ts';
 import { UPGRADES } from './general/scenarios.ts';
 import { withUpgradeAdvice } from './general/upgrade-advice.ts';
-import { type EarlierFailure, EarlierFailures, reductionFor } from './learned/earlier-failures.ts';
+import { boostsIn } from './learned/discoveries.ts';
+import {
+  type EarlierFailure,
+  EarlierFailures,
+  type Replay,
+  reductionFor,
+} from './learned/earlier-failures.ts';
 import { Series } from './learned/series.ts';
 import { RunCosts } from './run-costs.ts';
 import { withAllKinds } from './run-report.ts';
@@ -128,7 +132,7 @@ export class CampaignResults {
     this.scheduler = new Scheduler(
       this.tests,
       (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec),
-      earlier?.costs,
+      earlier && { costs: earlier.costs, boosts: boostsIn(earlier) },
     );
     supplySecrets(campaign.tests.map(({ resolved }) => resolved.spec));
     this.build = buildIdWith(campaign.tests.map(({ resolved }) => resolved));
@@ -180,25 +184,6 @@ export class CampaignResults {
   /** The state that a reader of the store gets too. */
   get state(): CampaignState {
     return this.finalState ?? this.stateAt(undefined);
-  }
-
-  /** The systems with their parameters, as findings name them. */
-  private get subjects(): string[] {
-    return [
-      ...new Set(
-        this.campaign.tests.flatMap(({ resolved }) => [subjectOf(resolved), systemOf(resolved.spec)]),
-      ),
-    ];
-  }
-
-  /** The servers that have findings, with their versions. */
-  private get versions(): string[] {
-    const tests = this.tally.findings.all.map(({ fastest }) => this.tests.get(fastest.testId)!.resolved);
-    const named = [...new Set(tests)].flatMap((test) => {
-      const version = serverVersionOf(test);
-      return version === undefined ? [] : `${basename(test.spec.system)} ${version}`;
-    });
-    return [...new Set(named)].sort();
   }
 
   get isEndless(): boolean {
@@ -255,8 +240,31 @@ export class CampaignResults {
     return findings;
   }
 
-  /** Stores and counts the failing replay of an earlier failure. If it is the same run, its reduction still holds. Returns the new findings. */
-  protected storeRecurrence(failure: EarlierFailure, report: RunReport, chunk: Chunk): Finding[] {
+  /** Stores and counts the replay of an earlier failure, unless it has passed. Returns the new findings. */
+  protected storeReplay(
+    failure: EarlierFailure,
+    { chunk, rejection }: Replay,
+    report?: RunReport,
+  ): Finding[] {
+    const { earlierFailures, tally } = this;
+    const valid = report?.line.valid;
+    if (report && valid === 'crashed') return this.storeRecurrence(failure, report, chunk);
+    if (rejection !== undefined || valid === 'unknown') {
+      const reason = rejection
+        ? `its run is now rejected: ${rejection}`
+        : `its replay is ${report?.line.kinds?.[0]}`;
+      const undecided = earlierFailures.undecided(failure, chunk, reason);
+      return undecided ? this.storeRecurrence(failure, undecided, chunk) : [];
+    }
+    if (report === undefined) return [];
+    earlierFailures.settle(failure);
+    const found = valid ? [] : this.storeRecurrence(failure, report, chunk);
+    if (failure.origin && !tally.findings.of(failure.id)) tally.rareRuns.addFormerFailure(failure.origin);
+    return found;
+  }
+
+  /** If the replay was the same run as before, its reduction still holds. */
+  private storeRecurrence(failure: EarlierFailure, report: RunReport, chunk: Chunk): Finding[] {
     const { findings } = this.tally;
     const before = new Set(findings.all.map(({ id }) => id));
     this.storeExtraFailures([{ ...report, line: { ...report.line, isRecurrence: true } }], chunk);
@@ -363,9 +371,10 @@ export class CampaignResults {
     };
   }
 
-  /** Queues a run for reduction, unless the campaign expects failures (seeded bugs). */
+  /** Queues an invalid run for reduction, unless the campaign expects failures (seeded bugs). */
   private offer(line: RunSummary, whole?: WholeRun): void {
-    if (this.campaign.expect === 'valid') this.reductions.offer(line, this.tests.get(line.testId)!, whole);
+    if (this.campaign.expect === 'valid' && line.valid === false)
+      this.reductions.offer(line, this.tests.get(line.testId)!, whole);
   }
 
   private note(line: RunSummary, took?: number): RunSummary | undefined {
@@ -468,7 +477,7 @@ export class CampaignResults {
   private recordWith(facts: CampaignFacts): CampaignRecord {
     const tests = [...this.tests].map(([id, test]) => [id, plainTest(test)] as const);
     const sites = this.siteCoverage;
-    const versions = facts.ending === undefined ? [] : this.versions;
+    const versions = facts.ending === undefined ? [] : versionsIn(this.tally.findings.all, this.tests);
     return {
       name: this.campaign.name,
       build: this.build,
@@ -480,7 +489,7 @@ export class CampaignResults {
       ...(this.known !== undefined && {
         known: this.known,
         knownFile: this.options.knownFile,
-        subjects: this.subjects,
+        subjects: subjectsOf(this.campaign.tests),
       }),
       ...(versions.length > 0 && { versions }),
       facts,

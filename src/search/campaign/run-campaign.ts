@@ -31,7 +31,7 @@ const TESTS_SHARE = 0.4;
 /** Reductions wait for the end of the survey, but not for longer than this share of the time limit. */
 const SURVEY_SHARE = 0.75;
 
-/** Once an earlier failure has recurred, the others are replayed only within this share of the time limit. */
+/** Once a campaign has a new violation, earlier failures are replayed only within this share of the time limit. */
 const REPLAY_SHARE = 0.25;
 
 /** The real time for a run that upgrades all nodes, until one such upgrade is complete. */
@@ -204,7 +204,9 @@ export class CampaignRun extends CampaignResults {
   }
 
   private nextEarlierFailure(executor: Executor): EarlierFailure | undefined {
-    const isLate = this.tally.total.recurrences > 0 && this.elapsed > REPLAY_SHARE * this.limit;
+    const fails = () =>
+      this.tally.findings.all.some(({ valid, status }) => valid === false && status === 'new');
+    const isLate = this.elapsed > REPLAY_SHARE * this.limit && fails();
     return isLate || this.replaying >= Math.max(1, threadsOf(executor))
       ? undefined
       : this.earlierFailures.take();
@@ -215,20 +217,11 @@ export class CampaignRun extends CampaignResults {
     executor: Executor,
     listener: CampaignListener,
   ): Promise<void> {
-    const { origin } = failure;
     this.replaying++;
     try {
-      const chunk = await this.earlierFailures.replayOf(failure);
-      if (chunk !== undefined) {
-        const [report] = await executor.perform(chunk);
-        if (report === undefined || this.failure !== undefined) return;
-        const { valid, isHang } = report.line;
-        if (valid === false || isHang) this.announce(this.storeRecurrence(failure, report, chunk), listener);
-        // The next campaign tries again.
-        if (valid === 'crashed') return;
-        if (valid !== false && origin) this.tally.rareRuns.addFormerFailure(origin.scenario, origin.inputs);
-      }
-      this.earlierFailures.settle(failure);
+      const replay = await this.earlierFailures.replayOf(failure);
+      const [report] = replay.rejection === undefined ? await executor.perform(replay.chunk) : [];
+      if (this.failure === undefined) this.announce(this.storeReplay(failure, replay, report), listener);
     } finally {
       this.replaying--;
     }

@@ -148,7 +148,7 @@ export class Tally {
 
   /** Counts a failure outside the campaign's runs. Only a probe or a replay can fail although all of those runs pass. Returns the new findings. */
   addFailedTrial(line: RunSummary): Finding[] {
-    if (line.isProbe || line.isRecurrence) {
+    if (line.isProbe || (line.isRecurrence && line.valid === false)) {
       const test = this.tests.get(line.testId)!;
       for (const counts of [this.total, test]) counts[line.isProbe ? 'failedProbes' : 'recurrences']++;
       countKinds(test, line);

@@ -24,6 +24,8 @@ interface Night {
   /** Changes the report of the nth run. */
   readonly reports?: (n: number, spec: TestSpec) => Partial<RunReport> | undefined;
   readonly interruptsAt?: number;
+  /** The IDs of the accepted findings. */
+  readonly known?: readonly string[];
 }
 
 /** Returns a function that runs the next campaign of a cluster that is never started. */
@@ -48,10 +50,11 @@ function seriesIn(name: string, argument = "''") {
       }),
     };`,
   );
-  const night = async ({ runs, flags, fails, reports, interruptsAt }: Night) => {
+  const night = async ({ runs, flags, fails, reports, interruptsAt, known }: Night) => {
     const campaign = await readGeneralCampaign(system, { store: store.folder, ...flags } as never);
     const stop = { ...campaign.stop, runs };
-    const run = new CampaignRun({ ...campaign, stop }, store, false, undefined, { extension: 'add members' });
+    const entries = known?.map((id) => ({ id, reason: 'accepted' }));
+    const run = new CampaignRun({ ...campaign, stop }, store, false, entries, { extension: 'add members' });
     const chunks: Chunk[] = [];
     const phases: string[] = [];
     await run.perform({
@@ -77,7 +80,15 @@ function seriesIn(name: string, argument = "''") {
     expect(result).toMatchObject({ verdict, leads, tested });
     return { ...result, run, chunks, phases, specs: chunks.map(({ spec }) => spec) };
   };
-  return { night, store };
+  /** Edits the learned file, which has the same effect as the opposite edit of the module. */
+  const editFailure = (edit: (failure: { spec: string; test: string }) => void) => {
+    const directory = join(store.folder, 'learned/campaigns');
+    const file = join(directory, readdirSync(directory)[0]!);
+    const learned = JSON.parse(readFileSync(file, 'utf8'));
+    edit(learned.failures[0]);
+    writeFileSync(file, JSON.stringify(learned));
+  };
+  return { night, store, editFailure };
 }
 
 const runsIn = (phase: string, { phases }: { phases: string[] }) =>
@@ -154,6 +165,61 @@ test('a rare failure fails every campaign until it is fixed, and then gets follo
   expect(runsIn('replaying', await night({ runs: 1 }))).toBe(0);
 });
 
+test('a failure is replayed although its variant has changed', async () => {
+  const { night, editFailure } = seriesIn('variant');
+  const { specs } = await night({ runs: 1, fails: () => 'lost' });
+  editFailure((failure) => Object.assign(failure, { test: 'another' }));
+  const fails = ({ seed }: TestSpec) => (seed === specs[0]!.seed ? 'lost' : undefined);
+  expect((await night({ runs: 3, fails })).exitCode).toBe(1);
+  expect((await night({ runs: 3 })).exitCode).toBe(0);
+});
+
+test.each([
+  ['workload', /^workload: .*/m, 'workload: queue'],
+  ['size', /^nodes: .*/m, 'nodes: 9'],
+])(
+  'a failure whose %s is no longer supported has no verdict until it is accepted',
+  async (name, from, to) => {
+    const { night, editFailure } = seriesIn(`rejected-${name}`);
+    const { id } = (await night({ runs: 1, fails: () => 'lost' })).findings.findings[0]!;
+    editFailure((failure) => Object.assign(failure, { test: '', spec: failure.spec.replace(from, to) }));
+    await night({ runs: 3 });
+    const { exitCode, findings } = await night({ runs: 3, known: [] });
+    expect(exitCode).toBe(2);
+    expect(findings.findings).toMatchObject([
+      { kinds: [expect.stringContaining(id)], summary: expect.stringContaining('its run is now rejected') },
+    ]);
+    const accepted = name === 'size' ? id : findings.findings[0]!.id;
+    expect((await night({ runs: 3, known: [accepted] })).exitCode).toBe(0);
+    expect((await night({ runs: 3 })).exitCode).toBe(0);
+  },
+);
+
+test.each([
+  ['unknown', 2],
+  ['crashed', 70],
+] as const)('a replay that is %s does not pass, and the next campaign tries again', async (valid, code) => {
+  const { night } = seriesIn(`replay-${valid}`);
+  const first = await night({ runs: 1, fails: () => 'lost' });
+  const line = { ...first.findings.findings[0]!.fastest, valid, kinds: [valid], causes: undefined };
+  const { exitCode } = await night({ runs: 3, reports: (n) => (n === 1 ? { line } : undefined) });
+  expect(exitCode).toBe(code);
+  const third = await night({ runs: 3 });
+  expect([third.exitCode, runsIn('replaying', third)]).toEqual([0, 1]);
+});
+
+test('later campaigns give more time to the scenario that has found a bug', async () => {
+  const isChurn = ({ nemeses }: TestSpec) => nemeses[0]?.name === 'churn';
+  const churnAfter = async (name: string, failures: number) => {
+    const { night } = seriesIn(name);
+    await night({ runs: 40, fails: (spec) => (isChurn(spec) && failures-- > 0 ? 'lost' : undefined) });
+    return (await night({ runs: 150 })).specs.filter(isChurn).length;
+  };
+  const ratio = (await churnAfter('fruitful', 1)) / (await churnAfter('barren', 0));
+  expect(ratio).toBeGreaterThan(1.4);
+  expect(ratio).toBeLessThan(2.5);
+});
+
 test('a reduced failure is replayed in its own test, although the fastest run had another workload', async () => {
   const { night, store } = seriesIn('workloads');
   const { tally } = (await night({ runs: 8, fails: () => 'lost' })).run;
@@ -165,7 +231,7 @@ test('a reduced failure is replayed in its own test, although the fastest run ha
   const findings = { all: [{ ...finding, smallest: run }], reductions };
   const failures = new EarlierFailures(store, { findings, specs: tally.specs } as never, []);
   const replay = await failures.replayOf(failures.learned([])[0]!);
-  expect(replay).toMatchObject({ testId: otherTest, spec: { workload, seed: 99 } });
+  expect(replay.chunk).toMatchObject({ testId: otherTest, spec: { workload, seed: 99 } });
 });
 
 test('a failure is replayed with the current values of the variables that the module reads', async () => {

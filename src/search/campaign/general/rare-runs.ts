@@ -3,20 +3,17 @@ import type { RunSummary } from '../chunk.ts';
 import type { Learned } from '../learned/learned.ts';
 import type { Novelty } from './novelty.ts';
 
-/** A behaviour is rare if at most this many runs, and this share of all runs, have shown it. */
+/** An error is rare if at most this many runs, and this share of all runs, have shown it. */
 const RARE = { runs: 5, share: 1 / 20 };
-
-/** The weight of a rare behaviour that is not an error. Many such log lines differ only in a setting or a name. */
-const ORDINARY_WEIGHT = 1 / 8;
 
 const MAX_FOLLOW_UPS = 6;
 
-/** The most runs that wait for follow-ups, and the most behaviours of each kind that are kept of each. */
-const MAX = { runs: 64, behaviours: 200 };
+/** The most runs that wait for follow-ups, and the most errors that are kept of each. */
+const MAX = { runs: 64, errors: 200 };
 
 type Entry = Learned['rareRuns'][number];
 
-/** The runs that have shown rare behaviours, and so deserve follow-ups with the same settings and faults. */
+/** The runs that have shown rare errors, and so deserve follow-ups with the same settings and faults. */
 export class RareRuns {
   private readonly novelty: Novelty;
   /** By `keyOf`. */
@@ -38,23 +35,22 @@ export class RareRuns {
   }
 
   /** Adds a run that `Novelty` has counted. Follow-ups of a failing run would mostly repeat its failure. */
-  add({ parts, valid, newBehaviours = [], rareErrors = [] }: RunSummary): void {
+  add({ parts, valid, rareErrors = [] }: RunSummary): void {
     if (parts?.inputs === undefined) return;
     const { scenario, inputs, isFollowUp } = parts;
     const key = keyOf(inputs);
     const earlier = this.entries.get(key);
     const followUps = isFollowUp ? (earlier?.followUps ?? MAX_FOLLOW_UPS) + 1 : 0;
-    const merged = (old: readonly number[] = [], added: readonly number[]) =>
-      [...new Set([...old, ...added])].filter((hash) => this.mayBeRare(hash)).slice(0, MAX.behaviours);
-    const errors = merged(earlier?.errors, rareErrors);
-    const others = merged(earlier?.others, newBehaviours);
+    const errors = [...new Set([...(earlier?.errors ?? []), ...rareErrors])]
+      .filter((hash) => this.novelty.countOf(hash) <= RARE.runs)
+      .slice(0, MAX.errors);
     if (valid !== true || followUps >= MAX_FOLLOW_UPS) this.entries.delete(key);
-    else this.insert({ ...earlier, scenario, inputs, errors, others, followUps });
+    else this.insert({ ...earlier, scenario, inputs, errors, followUps });
   }
 
   /** Adds the run of an earlier failure whose replay has passed. A change of the server may only have moved the bug. */
-  addFormerFailure(scenario: string, inputs: DrawInputs): void {
-    this.insert({ scenario, inputs, errors: [], others: [], followUps: 0, hasFailed: true });
+  addFormerFailure(origin: Pick<Entry, 'scenario' | 'inputs'>): void {
+    this.insert({ ...origin, errors: [], followUps: 0, hasFailed: true });
   }
 
   private insert(entry: Entry): void {
@@ -64,18 +60,11 @@ export class RareRuns {
     this.entries.delete(keyOf(least![1].inputs));
   }
 
-  private mayBeRare(hash: number): boolean {
-    return this.novelty.countOf(hash) <= RARE.runs;
-  }
-
-  /** Only the rarest behaviour counts, so that a server that logs random words does not favour its noisiest runs. */
-  private weightOf({ errors, others, followUps, hasFailed }: Entry): number {
+  /** Only the rarest error counts, so that a server that logs random words does not favour its noisiest runs. */
+  private weightOf({ errors, followUps, hasFailed }: Entry): number {
     const most = Math.min(RARE.runs, RARE.share * this.novelty.runs);
-    const rarityOf = (hashes: readonly number[]) => {
-      const least = Math.min(...hashes.map((hash) => this.novelty.countOf(hash) || Number.POSITIVE_INFINITY));
-      return least <= most ? 1 / least : 0;
-    };
-    const rarity = hasFailed ? 1 : Math.max(rarityOf(errors), ORDINARY_WEIGHT * rarityOf(others));
+    const least = Math.min(...errors.map((hash) => this.novelty.countOf(hash) || Number.POSITIVE_INFINITY));
+    const rarity = hasFailed ? 1 : least <= most ? 1 / least : 0;
     return rarity / (1 + followUps);
   }
 }

@@ -2,25 +2,32 @@ import { join } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { parseSpec } from '../../../core/spec/file/read-spec.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { textIn } from '../../../store/plain-file.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
+import { systemOf } from '../../findings/causes.ts';
 import type { Finding, Reduction } from '../../findings/finding.ts';
+import { findingId } from '../../findings/finding-id.ts';
 import type { Findings } from '../../findings/findings.ts';
 import { buildId } from '../build.ts';
-import type { Chunk, RunSummary } from '../chunk.ts';
+import type { Chunk, RunReport, RunSummary } from '../chunk.ts';
+import { crashLine } from '../run-report.ts';
 import type { Tally } from '../tally.ts';
 import { type Learned, testKeyOf } from './learned.ts';
 
-/** The most failures that are passed on. */
-const MAX_FAILURES = 20;
-
 export type EarlierFailure = Learned['failures'][number];
+
+export interface Replay {
+  readonly chunk: Chunk;
+  /** Set if the system no longer permits the run: the reason. */
+  readonly rejection?: string | undefined;
+}
 
 /**
  * The violations of earlier campaigns, which a campaign replays before its own runs. Its seeds are new, so it could otherwise miss a
- * rare bug that nobody has fixed, and pass.
+ * rare bug that nobody has fixed, and pass. A violation is passed on until its replay passes, or the user accepts it.
  */
 export class EarlierFailures {
   private readonly store: Store;
@@ -28,7 +35,7 @@ export class EarlierFailures {
   private readonly specs: Tally['specs'];
   private readonly all: readonly EarlierFailure[];
   private readonly waiting: EarlierFailure[];
-  /** The IDs of the failures whose replays have had a result. */
+  /** The IDs of the failures whose replays have had a verdict. */
   private readonly settled = new Set<string>();
 
   constructor(store: Store, { findings, specs }: Tally, failures: readonly EarlierFailure[]) {
@@ -46,20 +53,40 @@ export class EarlierFailures {
     return waiting.shift();
   }
 
-  /** The replay of a failure, with the current module and variables. Resolves to undefined if the system no longer permits that run. */
-  async replayOf({ spec: text, test }: EarlierFailure): Promise<Chunk | undefined> {
-    const [testId, current] = this.specs.entries().find(([, spec]) => testKeyOf(spec) === test) ?? [];
-    if (testId === undefined || current === undefined) return undefined;
-    try {
-      const { data } = parseSpec(text, join(this.store.folderOf('earlier'), SPEC_FILE));
-      const { system, workload, variables } = current;
-      const input = { ...data, system, workload, variables, seed: data.seed ?? 0 };
-      const { spec } = resolveSpec(input, await registryWith(input));
+  /** The replay of a failure, with the current module, assumptions and variables. */
+  async replayOf({ spec: text, test }: EarlierFailure): Promise<Replay> {
+    const { data } = parseSpec(text, join(this.store.folderOf('earlier'), SPEC_FILE));
+    const tests = [...this.specs];
+    // The user may have edited the variant or removed the workload. The stored spec has both.
+    const own =
+      tests.find(([, spec]) => testKeyOf(spec) === test) ??
+      tests.find(([, { workload }]) => workload === data.workload);
+    const [testId, current] = own ?? tests[0]!;
+    const { system, model, variables } = current;
+    const workload = own ? current.workload : data.workload;
+    const input = { ...data, system, workload, model, variables, seed: data.seed ?? 0 };
+    const chunkOf = (spec: TestSpec): Chunk => {
       return { testId, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
+    };
+    try {
+      return { chunk: chunkOf(resolveSpec(input, await registryWith(input)).spec) };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      return undefined;
+      return { chunk: chunkOf({ ...current, ...input } as TestSpec), rejection: error.message };
     }
+  }
+
+  /**
+   * The report of a replay that has shown neither the failure nor its absence. Its finding has an ID of its own, so that no other
+   * accepted finding hides it. Undefined if the user has accepted the failure meanwhile.
+   */
+  undecided(failure: EarlierFailure, chunk: Chunk, reason: string): RunReport | undefined {
+    if (this.findings.known.entry(failure.id)) return void this.settle(failure);
+    const kind = `unknown: the earlier failure ${failure.id} may not be fixed`;
+    const symptom = `unknown replay of ${failure.id}`;
+    const cause = { id: undecidedIdOf(failure), subject: systemOf(chunk.spec), symptom, kind };
+    const causes = [{ ...cause, summary: reason, faults: [] }];
+    return { line: { ...crashLine(chunk, chunk.spec.seed, kind), valid: 'unknown', causes }, took: 0 };
   }
 
   /** Notes that a replay has passed, or is a finding of this campaign. */
@@ -73,8 +100,10 @@ export class EarlierFailures {
     const own = findings.all
       .filter(({ valid, status }) => valid === false && status === 'new')
       .flatMap((finding) => this.failureOf(finding) ?? []);
-    const open = stored.filter(({ id }) => !settled.has(id) && !findings.of(id));
-    return [...own, ...open].slice(0, MAX_FAILURES);
+    const open = stored.filter(
+      (one) => !settled.has(one.id) && !findings.of(one.id) && !findings.known.entry(undecidedIdOf(one)),
+    );
+    return [...own, ...open];
   }
 
   private failureOf({ id, smallest, fastest }: Finding): EarlierFailure | undefined {
@@ -101,4 +130,8 @@ export class EarlierFailures {
 export function reductionFor({ reduced }: EarlierFailure, replay: RunSummary): Reduction | undefined {
   if (reduced?.build !== buildId() || reduced.fingerprint !== replay.fingerprint) return undefined;
   return { ...(reduced.reduction as Reduction), fingerprint: reduced.fingerprint, trials: 0, took: 0 };
+}
+
+function undecidedIdOf({ id }: EarlierFailure): string {
+  return findingId('unknown replay', id);
 }

@@ -42,9 +42,8 @@ const schema = z.object({
     z.object({
       scenario: z.string(),
       inputs,
-      /** Its behaviours that may be rare. */
+      /** Its errors that may be rare. */
       errors: hashes,
-      others: hashes,
       followUps: count,
       hasFailed: z.literal(true).optional(),
     }),
@@ -61,6 +60,8 @@ const schema = z.object({
       listsFaults: z.boolean(),
     }),
   ),
+  /** For each violation by ID, the scenario and the number of the campaign that first showed it. */
+  discoveries: z.record(z.string(), z.object({ scenario: z.string(), campaign: count })).default({}),
   /** The violations that were neither accepted nor seen to be fixed. */
   failures: z.array(
     z.object({
