@@ -81,6 +81,8 @@ async function main(): Promise<void> {
       Array.from({ length: Number(values.trials ?? trialsOf(job.row)) }, (_, i) => ({
         ...job,
         seed: job.seed + i * SEED_STEP,
+        // With `--reuse`, a series and separate campaigns thus share their first campaign.
+        isInSeries: job.isInSeries && i > 0,
       })),
     )
     .sort((a, b) => a.seed - b.seed);
