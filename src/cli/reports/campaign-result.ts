@@ -145,7 +145,7 @@ export function runsByResult({
 export function extraFailures({ failedProbes, recurrences }: Counts): string[] {
   return [
     ...(failedProbes > 0 ? [`${counted(failedProbes, 'failover probe')} failed`] : []),
-    ...(recurrences > 0 ? [`${counted(recurrences, 'earlier failure')} recurred`] : []),
+    ...(recurrences > 0 ? [`${counted(recurrences, 'replay')} of earlier failures failed`] : []),
   ];
 }
 
@@ -216,6 +216,7 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
       'failover time': failover ? [`${failover / SECOND} s`] : [],
     }),
     line({ 'runs per workload': workloads }),
+    line({ 'earlier failures that their replay no longer shows': series?.passed ?? [] }),
     line({
       'runs near rare errors': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
       'with earlier campaigns': series

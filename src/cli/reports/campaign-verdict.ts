@@ -55,7 +55,7 @@ export function verdictOf(state: CampaignState, momus: string): CampaignVerdict 
   const noun = record.known === undefined ? 'finding' : 'new finding';
   const shortfall = isUnfinished(state) || isBroken ? undefined : shortfallOf(state);
   if (failingFindings(state).length > 0) {
-    const verdict = verdictOnFindings(state, noun, code);
+    const verdict = verdictOnFindings(state, noun, code, momus);
     const besides = [
       reason && !record.isGeneral && !isUnfinished(state) && `Besides, ${reason}.`,
       shortfall
@@ -88,7 +88,7 @@ function verdictOnSeededBugs(state: CampaignState, code: number): CampaignVerdic
   };
 }
 
-function verdictOnFindings(state: CampaignState, noun: string, code: number): CampaignVerdict {
+function verdictOnFindings(state: CampaignState, noun: string, code: number, momus: string): CampaignVerdict {
   const failing = failingFindings(state);
   const others = failing.filter(({ status }) => status !== 'documented');
   const [count, documented] = [others.length, failing.length - others.length];
@@ -104,7 +104,9 @@ function verdictOnFindings(state: CampaignState, noun: string, code: number): Ca
     return {
       valid: 'unknown',
       text: `${counted(count, noun)} without a verdict`,
-      advice: `Replay ${them} to see why.`,
+      advice: others.every(({ fastest }) => fastest.isRecurrence)
+        ? `If the earlier failure is fixed or no longer matters, run \`${momus} accept\`, and pass its file with --known.`
+        : `Replay ${them} to see why.`,
     };
   const mayRepeat =
     count > 1 &&

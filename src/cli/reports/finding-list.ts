@@ -52,7 +52,7 @@ export function frequencyOf({ count, isProbeOnly, isReplayOnly, fastest }: Findi
   if (isReplayOnly) return 'only in a replay';
   return count === 1 && fastest.isTrial && !fastest.isProbe && !fastest.isRecurrence
     ? 'only in an extra run'
-    : `${count} of ${counted(runs, 'run')}`;
+    : `${Math.min(count, runs)} of ${counted(runs, 'run')}`;
 }
 
 /** Whether a finding is a confirmed violation. */
@@ -141,9 +141,7 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
       fastest.isProbe
         ? 'in an extra run that pauses nodes to measure the failover time'
         : fastest.isRecurrence
-          ? valid === false
-            ? 'in an earlier campaign, and again in a replay'
-            : 'in the replay of an earlier failure'
+          ? 'in the replay of an earlier failure'
           : 'in an extra run: a trial of a search or of a reduction',
     ),
     ...fact(reference !== undefined, status === 'known' ? 'reason' : 'source', reference),

@@ -101,7 +101,8 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const asPerformed = { ...task, spec: { ...task.spec, ...(timeLimit && { timeLimit }) } };
     if (performed.isTooCostly) {
       const excessiveCost = performance.now() - began;
-      if (outcome.valid !== false) return { ...stoppedRun(), excessiveCost, logs: readLogs() };
+      if (outcome.valid !== false)
+        return { ...stoppedRun(), excessiveCost, counts: outcome.counts, logs: readLogs() };
       // Only the whole run replays, and its end may explain what looks like a violation now.
       const unlimited = { ...asPerformed, maxTime: undefined, costLimit: undefined, skipsSnapshots: true };
       const whole = await recordRun(seed, unlimited, store);

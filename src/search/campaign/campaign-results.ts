@@ -247,19 +247,21 @@ export class CampaignResults {
     report?: RunReport,
   ): Finding[] {
     const { earlierFailures, tally } = this;
-    const valid = report?.line.valid;
-    if (report && valid === 'crashed') return this.storeRecurrence(failure, report, chunk);
-    if (rejection !== undefined || valid === 'unknown') {
-      const reason = rejection
-        ? `its run is now rejected: ${rejection}`
-        : `its replay is ${report?.line.kinds?.[0]}`;
-      const undecided = earlierFailures.undecided(failure, chunk, reason);
-      return undecided ? this.storeRecurrence(failure, undecided, chunk) : [];
-    }
+    const undecided = (reason: string) => {
+      const report = earlierFailures.undecided(failure, chunk, reason);
+      return report ? this.storeRecurrence(failure, report, chunk) : [];
+    };
+    if (rejection !== undefined) return undecided(`the module rejects that run: ${rejection}`);
     if (report === undefined) return [];
-    earlierFailures.settle(failure);
-    const found = valid ? [] : this.storeRecurrence(failure, report, chunk);
-    if (failure.origin && !tally.findings.of(failure.id)) tally.rareRuns.addFormerFailure(failure.origin);
+    const { valid, kinds, lacksFinalReads } = report.line;
+    if (valid === 'unknown') return undecided(`its replay is ${kinds?.[0]}`);
+    const found = valid === true ? [] : this.storeRecurrence(failure, report, chunk);
+    if (valid === 'crashed') return found;
+    const hasRecurred = !valid && earlierFailures.recursIn(failure, this.failedTrials.at(-1)!.causes!);
+    if (!hasRecurred && lacksFinalReads)
+      return [...found, ...undecided(`another failure ends its replay early: ${kinds?.[0]}`)];
+    earlierFailures.settle(failure, hasRecurred);
+    if (failure.origin && !hasRecurred) tally.rareRuns.addFormerFailure(failure.origin);
     return found;
   }
 
@@ -394,7 +396,9 @@ export class CampaignResults {
       return this.store.keepSpec(
         { ...spec, seed: line.seed },
         logs,
-        line.valid === 'unknown' ? line.kinds?.[0]?.replace('unknown: ', '') : undefined,
+        line.valid === 'unknown'
+          ? (line.causes?.[0]?.summary ?? line.kinds?.[0]?.replace('unknown: ', ''))
+          : undefined,
       );
     // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
     return changed && line.valid === 'crashed' ? this.store.keepSpec(spec, logs) : undefined;
@@ -465,7 +469,7 @@ export class CampaignResults {
           : 0,
         stopped: this.stopped.all,
         ...(leads.length > 0 && { leads }),
-        series: this.series?.factsOf(tally),
+        series: this.series?.factsOf(tally, this.earlierFailures),
         findings: tally.findings.all.map((finding) =>
           occurrenceOf(finding, tests.get(finding.fastest.testId)!),
         ),

@@ -24,8 +24,9 @@ export class RunCosts {
     return this.recent.slice(-PEERS.inherited);
   }
 
-  add({ took, nanos, native }: RunSummary): void {
-    if (!took || nanos === 0 || native !== undefined) return;
+  add({ took, nanos, native, fingerprint }: RunSummary): void {
+    // A run that was stopped has no fingerprint.
+    if (!took || nanos === 0 || fingerprint === undefined || native !== undefined) return;
     this.recent.push({ total: took, perSecond: (took * SECOND) / nanos });
     if (this.recent.length > PEERS.most) this.recent.shift();
   }

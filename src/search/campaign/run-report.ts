@@ -37,10 +37,18 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
 }
 
 /** The rest of a run that was stopped for its cost may have a violation, so its verdict is unknown. */
-function costlyReport(origin: Origin, { seed, excessiveCost, logs }: StoppedRun): RunReport {
+function costlyReport(origin: Origin, { seed, excessiveCost, counts = {}, logs }: StoppedRun): RunReport {
   const reason = `unknown: too costly a run, stopped after ${Math.round(excessiveCost! / 1e3)} s`;
   const names = { [reason]: 'campaign:excessive-cost' };
-  const line = { ...crashLine(origin, seed, reason), valid: 'unknown', names } as const;
+  const { operations = 0, faults = 0, nanos = 0 } = counts;
+  const line = {
+    ...crashLine(origin, seed, reason),
+    valid: 'unknown',
+    names,
+    operations,
+    faults,
+    nanos,
+  } as const;
   return { line, took: excessiveCost!, ...(logs && { logs }) };
 }
 

@@ -187,7 +187,10 @@ test.each([
     const { exitCode, findings } = await night({ runs: 3, known: [] });
     expect(exitCode).toBe(2);
     expect(findings.findings).toMatchObject([
-      { kinds: [expect.stringContaining(id)], summary: expect.stringContaining('its run is now rejected') },
+      {
+        kinds: [expect.stringContaining(id)],
+        summary: expect.stringContaining('found lost, and now the module rejects that run'),
+      },
     ]);
     const accepted = name === 'size' ? id : findings.findings[0]!.id;
     expect((await night({ runs: 3, known: [accepted] })).exitCode).toBe(0);
@@ -207,6 +210,25 @@ test.each([
   const third = await night({ runs: 3 });
   expect([third.exitCode, runsIn('replaying', third)]).toEqual([0, 1]);
 });
+
+test.each([true, false])(
+  'a known failure hides an earlier failure only if it ends the replay early: %s',
+  async (isEarly) => {
+    const name = `masked-${isEarly}`;
+    const crash = (await seriesIn(name).night({ runs: 1, fails: () => 'crashed' })).findings.findings[0]!;
+    rmSync(temporary(name), { recursive: true });
+    const { night } = seriesIn(name);
+    const { id } = (await night({ runs: 1, fails: () => 'lost' })).findings.findings[0]!;
+    const line = { ...crash.fastest, parts: undefined, ...(isEarly && { lacksFinalReads: true as const }) };
+    const second = await night({
+      runs: 3,
+      known: [crash.id],
+      reports: (n) => (n === 1 ? { line } : undefined),
+    });
+    expect([second.exitCode, second.tested.join().includes(id)]).toEqual(isEarly ? [2, false] : [0, true]);
+    expect(runsIn('replaying', await night({ runs: 1 }))).toBe(isEarly ? 1 : 0);
+  },
+);
 
 test('later campaigns give more time to the scenario that has found a bug', async () => {
   const isChurn = ({ nemeses }: TestSpec) => nemeses[0]?.name === 'churn';

@@ -7,10 +7,11 @@ import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { textIn } from '../../../store/plain-file.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
-import { systemOf } from '../../findings/causes.ts';
+import { type Cause, systemOf } from '../../findings/causes.ts';
 import type { Finding, Reduction } from '../../findings/finding.ts';
 import { findingId } from '../../findings/finding-id.ts';
 import type { Findings } from '../../findings/findings.ts';
+import { broadKey } from '../../findings/symptoms.ts';
 import { buildId } from '../build.ts';
 import type { Chunk, RunReport, RunSummary } from '../chunk.ts';
 import { crashLine } from '../run-report.ts';
@@ -30,6 +31,8 @@ export interface Replay {
  * rare bug that nobody has fixed, and pass. A violation is passed on until its replay passes, or the user accepts it.
  */
 export class EarlierFailures {
+  /** The IDs of the failures whose replays no longer show them. */
+  readonly passed: string[] = [];
   private readonly store: Store;
   private readonly findings: Findings;
   private readonly specs: Tally['specs'];
@@ -72,7 +75,10 @@ export class EarlierFailures {
       return { chunk: chunkOf(resolveSpec(input, await registryWith(input)).spec) };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      return { chunk: chunkOf({ ...current, ...input } as TestSpec), rejection: error.message };
+      return {
+        chunk: chunkOf({ ...current, ...input } as TestSpec),
+        rejection: error.message.split('\n')[0],
+      };
     }
   }
 
@@ -81,17 +87,25 @@ export class EarlierFailures {
    * accepted finding hides it. Undefined if the user has accepted the failure meanwhile.
    */
   undecided(failure: EarlierFailure, chunk: Chunk, reason: string): RunReport | undefined {
-    if (this.findings.known.entry(failure.id)) return void this.settle(failure);
-    const kind = `unknown: the earlier failure ${failure.id} may not be fixed`;
+    if (this.findings.known.entry(failure.id)) return void this.settled.add(failure.id);
+    const kind = `unknown: ${failure.id} may not be fixed`;
     const symptom = `unknown replay of ${failure.id}`;
     const cause = { id: undecidedIdOf(failure), subject: systemOf(chunk.spec), symptom, kind };
-    const causes = [{ ...cause, summary: reason, faults: [] }];
+    const summary = `an earlier campaign found ${failure.summary}, and now ${reason}`;
+    const causes = [{ ...cause, summary, faults: [] }];
     return { line: { ...crashLine(chunk, chunk.spec.seed, kind), valid: 'unknown', causes }, took: 0 };
   }
 
-  /** Notes that a replay has passed, or is a finding of this campaign. */
-  settle({ id }: EarlierFailure): void {
+  /** Whether a replay with these causes shows the failure again. A finding that was not reduced may return under another ID. */
+  recursIn({ id, symptom }: EarlierFailure, causes: readonly Cause[]): boolean {
+    const hasSymptom = causes.some((cause) => broadKey(cause.symptom) === broadKey(symptom));
+    return hasSymptom || this.findings.of(id) !== undefined;
+  }
+
+  /** Notes that a replay has shown the failure, or its absence. */
+  settle({ id }: EarlierFailure, hasRecurred: boolean): void {
     this.settled.add(id);
+    if (!hasRecurred) this.passed.push(id);
   }
 
   /** The failures to pass on: those of this campaign, and those among `stored` that it has not settled. */
@@ -106,7 +120,7 @@ export class EarlierFailures {
     return [...own, ...open];
   }
 
-  private failureOf({ id, smallest, fastest }: Finding): EarlierFailure | undefined {
+  private failureOf({ id, symptom, kinds, needs, smallest, fastest }: Finding): EarlierFailure | undefined {
     const spec = smallest && textIn(join(this.store.folderOf(smallest), SPEC_FILE));
     // A native failure may depend on real threads.
     if (!spec || fastest.native?.notReproduced !== undefined) return undefined;
@@ -118,6 +132,8 @@ export class EarlierFailures {
     const reduced = fingerprint && { build: buildId(), fingerprint, reduction: kept };
     return {
       id,
+      symptom,
+      summary: needs.length > 0 ? `${kinds[0]} after ${needs.join(', ')}` : kinds[0]!,
       test: testKeyOf(this.specs.get(original.testId)!),
       spec,
       origin,

@@ -67,6 +67,9 @@ const schema = z.object({
     z.object({
       /** The ID of the finding. */
       id: z.string(),
+      /** Its `symptom`, and a description for the user. */
+      symptom: z.string().default(''),
+      summary: z.string().default(''),
       /** See `testKeyOf`. */
       test: z.string(),
       /** The spec file of its smallest run. */

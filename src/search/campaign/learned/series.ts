@@ -45,7 +45,10 @@ export class Series {
   }
 
   /** Undefined for the first campaign. */
-  factsOf({ novelty, draws, plan, coverage, specs }: Tally): SeriesFacts | undefined {
+  factsOf(
+    { novelty, draws, plan, coverage, specs }: Tally,
+    { passed }: EarlierFailures,
+  ): SeriesFacts | undefined {
     const { earlier } = this;
     if (earlier === undefined) return undefined;
     const hasRun = (spec: TestSpec) =>
@@ -60,6 +63,7 @@ export class Series {
       runs: novelty.runs,
       growth: novelty.growth,
       rarest: rarest && { fault: rarest.fault.name, runs: rarest.runs },
+      passed,
       closedGaps: coverage
         .gaps()
         .filter(isClosed)
