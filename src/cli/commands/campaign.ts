@@ -109,8 +109,12 @@ export async function campaign(
   } catch (error) {
     problem ??= error;
   }
-  // The paths go to standard error, as with --json, so that the verdict ends the output.
-  if (mayReplay && isOutOfTime) await writeRunReports({ replayTime: REPLAY_OVERTIME, json: true });
+  if (mayReplay && isOutOfTime && unexpectedFailures(run).length > 0) {
+    // A job's timeout may end a slow replay.
+    await writeCampaignPages(state, store, terminal, { isQuiet: true });
+    // The paths go to standard error, as with --json, so that the verdict ends the output.
+    await writeRunReports({ replayTime: REPLAY_OVERTIME, json: true });
+  }
   if (hasPages) await writeCampaignPages(state, store, terminal);
   if (problem === undefined) return result.exitCode;
   // A violation or a crash takes precedence over a file that could not be written.

@@ -16,6 +16,7 @@ export async function writeCampaignPages(
   state: CampaignState,
   store: Store,
   terminal: Terminal,
+  { isQuiet = false } = {},
 ): Promise<void> {
   const { name } = state.record;
   const location = { store, momus: terminal.momus };
@@ -36,8 +37,9 @@ export async function writeCampaignPages(
     }
     writeAtomically(join(path, CAMPAIGN_PAGE), campaignPage(siteAt(2), campaign));
     writeAtomically(join(store.folder, LATEST_PAGE), campaignPage(siteAt(0), campaign));
-    terminal.err(`report  ${join(path, CAMPAIGN_PAGE)}`);
+    if (!isQuiet) terminal.err(`report  ${join(path, CAMPAIGN_PAGE)}`);
   } catch (error) {
+    if (isQuiet) return;
     terminal.err(terminal.paintErr.yellow(`no report of the campaign: ${(error as Error).message}`));
   }
 }

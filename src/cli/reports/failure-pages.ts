@@ -12,8 +12,8 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** Maximum number of pages written automatically. `momus replay --report` writes the page of any other run. */
 const MAX_PAGES = 5;
-/** Delay before an interactive user is notified that a page is being written, in ms. */
-const NOTICE_DELAY = 3_000;
+/** Delay before the user is notified that a page is being written, in ms. */
+const NOTICE_DELAY = { interactive: 3_000, logged: 30_000 };
 
 /** After a budget has ended, replays for pages may begin for this long, in ms. */
 export const REPLAY_OVERTIME = 15_000;
@@ -67,10 +67,10 @@ export async function writeFailurePages(
   for (const run of [...firstRunByKind.values()].reverse().slice(0, most)) {
     const folder = store.folderOf(run);
     const file = join(folder, REPORT_FILE);
-    const notice = setTimeout(() => {
-      if (terminal.watched)
-        terminal.err(`${run} is being replayed to write its report (--no-report skips this)`);
-    }, NOTICE_DELAY);
+    const notice = setTimeout(
+      () => terminal.err(`${run} is being replayed to write its report (--no-report skips this)`),
+      NOTICE_DELAY[terminal.watched ? 'interactive' : 'logged'],
+    );
     const isTrailShown = isWhole === true && trailIn(folder) !== undefined;
     const task = { file, momus, runs: [{ folder, follows: true }] } as const;
     const problem = await writePage(task, performance.now() < deadline);
