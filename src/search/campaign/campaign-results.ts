@@ -31,7 +31,6 @@ import { planOf } from './general/gaps.ts';
 import { Leads } from './general/leads.ts';
 import { UPGRADES } from './general/scenarios.ts';
 import { withUpgradeAdvice } from './general/upgrade-advice.ts';
-import { boostsIn } from './learned/discoveries.ts';
 import {
   type EarlierFailure,
   EarlierFailures,
@@ -132,7 +131,7 @@ export class CampaignResults {
     this.scheduler = new Scheduler(
       this.tests,
       (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec),
-      earlier && { costs: earlier.costs, boosts: boostsIn(earlier) },
+      earlier?.costs,
     );
     supplySecrets(campaign.tests.map(({ resolved }) => resolved.spec));
     this.build = buildIdWith(campaign.tests.map(({ resolved }) => resolved));

@@ -26,8 +26,6 @@ interface Account extends ScenarioRuns {
   group: Group;
   /** In ms for a general campaign, and in runs for a campaign file. */
   cost: number;
-  /** In a general campaign, a run costs its time divided by this factor; see `boostsIn`. */
-  readonly boost: number;
   /** The inherited cost of earlier campaigns, in ms. */
   readonly earlierCost: number;
   /** The part of `cost` that the survey has used. Its swarms have the faults of every group, so the groups' shares ignore it. */
@@ -51,9 +49,9 @@ export class Scheduler {
   constructor(
     tests: ReadonlyMap<string, CampaignTest>,
     withTriedSites = (spec: TestSpec) => spec,
-    earlier?: { readonly costs: Learned['costs']; readonly boosts: ReadonlyMap<string, number> },
+    earlierCosts?: Learned['costs'],
   ) {
-    this.hasPredecessor = earlier !== undefined;
+    this.hasPredecessor = earlierCosts !== undefined;
     for (const [id, declared] of tests) {
       const test = new TestRuns(id, declared, withTriedSites);
       const key = testKeyOf(declared.resolved.spec);
@@ -67,8 +65,7 @@ export class Scheduler {
           weight: weight * (declared.weight ?? 1),
           runs: 0,
           cost: 0,
-          boost: earlier?.boosts.get(scenario) ?? 1,
-          earlierCost: earlier?.costs[key]?.[scenario] ?? 0,
+          earlierCost: earlierCosts?.[key]?.[scenario] ?? 0,
           surveyCost: 0,
           estimated: 0,
         });
@@ -135,7 +132,7 @@ export class Scheduler {
     if (!test.isGeneral) account.cost += (summary.trials ?? 1) * (isRepeat ? REPEAT_COST : 1);
     else if (!took) account.estimated++;
     else {
-      account.cost += took / account.boost;
+      account.cost += took;
       this.timed.runs++;
       this.timed.took += took;
     }
@@ -161,8 +158,7 @@ export class Scheduler {
   private ready(): Account[] {
     const { accounts, shares, timed } = this;
     const average = timed.runs === 0 ? 1 : timed.took / timed.runs;
-    const costOf = ({ cost, earlierCost, estimated, boost }: Account) =>
-      earlierCost + cost + (estimated * average) / boost;
+    const costOf = ({ cost, earlierCost, estimated }: Account) => earlierCost + cost + estimated * average;
     /** For each account, the cost per weight of all accounts with the same key. */
     const usageBy = (
       keyOf: (account: Account) => unknown,

@@ -230,18 +230,6 @@ test.each([true, false])(
   },
 );
 
-test('later campaigns give more time to the scenario that has found a bug', async () => {
-  const isChurn = ({ nemeses }: TestSpec) => nemeses[0]?.name === 'churn';
-  const churnAfter = async (name: string, failures: number) => {
-    const { night } = seriesIn(name);
-    await night({ runs: 40, fails: (spec) => (isChurn(spec) && failures-- > 0 ? 'lost' : undefined) });
-    return (await night({ runs: 150 })).specs.filter(isChurn).length;
-  };
-  const ratio = (await churnAfter('fruitful', 1)) / (await churnAfter('barren', 0));
-  expect(ratio).toBeGreaterThan(1.4);
-  expect(ratio).toBeLessThan(2.5);
-});
-
 test('a reduced failure is replayed in its own test, although the fastest run had another workload', async () => {
   const { night, store } = seriesIn('workloads');
   const { tally } = (await night({ runs: 8, fails: () => 'lost' })).run;

@@ -60,8 +60,6 @@ const schema = z.object({
       listsFaults: z.boolean(),
     }),
   ),
-  /** For each violation by ID, the scenario and the number of the campaign that first showed it. */
-  discoveries: z.record(z.string(), z.object({ scenario: z.string(), campaign: count })).default({}),
   /** The violations that were neither accepted nor seen to be fixed. */
   failures: z.array(
     z.object({

@@ -5,7 +5,6 @@ import type { SeriesFacts } from '../campaign-state.ts';
 import type { RunSummary } from '../chunk.ts';
 import type { Gap } from '../general/gaps.ts';
 import type { Tally } from '../tally.ts';
-import { discoveriesWith } from './discoveries.ts';
 import type { EarlierFailures } from './earlier-failures.ts';
 import { type Learned, learnedFile, testKeyOf } from './learned.ts';
 
@@ -39,7 +38,6 @@ export class Series {
       novelty: tally.novelty.learned,
       rareRuns: tally.rareRuns.learned,
       recentRuns: tally.avoidance.learned,
-      discoveries: discoveriesWith(tally.findings.all, this.earlier),
       failures: failures.learned(latest?.failures ?? []),
     });
   }
