@@ -308,6 +308,17 @@ test('the rarest errors are leads, each with a stored spec, and the campaign sti
   expect(spec).toMatchObject({ seed: specs[6]!.seed, nemeses: specs[6]!.nemeses, timeLimit: 1e9 });
 });
 
+test('an error in every run of a workload is no lead, although that workload has had few runs', async () => {
+  const { night } = seriesIn('usual');
+  await night({ runs: 40 });
+  const { leads, specs } = await night({
+    runs: 12,
+    reports: (_, { workload }) => (workload === 'register' ? withError('client', 2, 'mismatch') : undefined),
+  });
+  expect(specs.filter(({ workload }) => workload === 'register').length).toSatisfy((n) => n > 1 && n <= 10);
+  expect(leads).toEqual([]);
+});
+
 test('a failure stays the newest run, although leads are stored after it', async () => {
   const { night, store } = seriesIn('newest');
   let runs = 0;

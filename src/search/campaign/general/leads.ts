@@ -25,6 +25,8 @@ interface Candidate extends SeenError {
 export class Leads {
   private readonly novelty: Novelty;
   private readonly candidates = new Map<number, Candidate>();
+  /** For each workload, its passing runs and the errors that all of them have had. */
+  private readonly workloads = new Map<string, { readonly runs: number; readonly errors: Set<number> }>();
 
   constructor(novelty: Novelty) {
     this.novelty = novelty;
@@ -34,6 +36,9 @@ export class Leads {
   add({ line, errors = [], timeLimit }: RunReport, drawn: TestSpec): void {
     if (line.valid !== true || line.native !== undefined) return;
     const spec = { ...drawn, seed: line.seed, ...(timeLimit && { timeLimit }) };
+    const hashes = new Set(errors.map(({ hash }) => hash));
+    const { runs = 0, errors: common = hashes } = this.workloads.get(spec.workload) ?? {};
+    this.workloads.set(spec.workload, { runs: runs + 1, errors: hashes.intersection(common) });
     for (const error of errors) {
       const earlier = this.candidates.get(error.hash);
       if (!Number.isFinite(this.novelty.countOf(error.hash))) this.candidates.delete(error.hash);
@@ -45,7 +50,11 @@ export class Leads {
   /** Chooses the rarest errors, and among equally rare errors the most severe. `keep` stores a spec, and returns the ID of its run. */
   select(keep: (spec: TestSpec, reason: string) => string): Lead[] {
     const { novelty } = this;
+    // In a short campaign, a workload's usual errors, such as a failed compare-and-set, occur in few runs too.
+    const isUsual = ({ hash }: Candidate) =>
+      this.workloads.values().some(({ runs, errors }) => runs > 1 && errors.has(hash));
     const ranked = [...this.candidates.values()]
+      .filter((one) => !isUsual(one))
       .map((one) => ({ ...one, runs: novelty.countOf(one.hash), isSevere: SEVERE.test(one.text) }))
       .filter(({ runs }) => runs > 0 && runs <= MAX_SHARE * novelty.runs)
       .sort((a, b) => a.runs - b.runs || Number(b.isSevere) - Number(a.isSevere) || a.events - b.events);
