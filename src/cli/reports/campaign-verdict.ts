@@ -9,6 +9,7 @@ import { MILLISECOND, MINUTE } from '../../core/world/nanos.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import { describeGaps, faultGap } from '../../search/campaign/general/gaps.ts';
 import { faultNamed } from '../../search/campaign/general/planned-faults.ts';
+import { EXCESSIVE_COST } from '../../search/campaign/run-report.ts';
 import { EXIT } from '../exit-codes.ts';
 import {
   asExpected,
@@ -49,7 +50,11 @@ export function verdictOf(state: CampaignState, momus: string): CampaignVerdict 
   if (isBroken && code !== EXIT.invalid) {
     const [{ system }] = [...tally.specs.values()] as [TestSpec];
     const command = `${momus} test ${quoted(system)} --world virtual --nemesis none`;
-    const advice = `First make this pass: ${printable(command)}`;
+    // A server may spin only after a fault, which that test lacks.
+    const isCostly = tally.findings.all.some(({ symptom }) => symptom.endsWith(EXCESSIVE_COST));
+    const advice = isCostly
+      ? 'Replay the costly run to see why.'
+      : `First make this pass: ${printable(command)}`;
     return { valid: 'unknown', text: `no verdict, because ${reason}`, advice };
   }
   const noun = record.known === undefined ? 'finding' : 'new finding';

@@ -102,7 +102,13 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     if (performed.isTooCostly) {
       const excessiveCost = performance.now() - began;
       if (outcome.valid !== false)
-        return { ...stoppedRun(), excessiveCost, counts: outcome.counts, logs: readLogs() };
+        return {
+          ...stoppedRun(),
+          excessiveCost,
+          counts: outcome.counts,
+          cpu: performed.cpu,
+          logs: readLogs(),
+        };
       // Only the whole run replays, and its end may explain what looks like a violation now.
       const unlimited = { ...asPerformed, maxTime: undefined, costLimit: undefined, skipsSnapshots: true };
       const whole = await recordRun(seed, unlimited, store);

@@ -204,8 +204,9 @@ export interface StoppedRun {
   readonly state: 'stopped';
   /** Set if it has exceeded its `costLimit`: its real duration, in ms. */
   readonly excessiveCost?: number | undefined;
-  /** The counts of such a run so far. */
+  /** The counts and the CPU profile of such a run so far. */
   readonly counts?: Outcome['counts'] | undefined;
+  readonly cpu?: CpuProfile | undefined;
   /** The servers' logs, if the run had stalled or exceeded that limit. */
   readonly logs?: Logs | undefined;
   readonly seed: Seed;

@@ -12,6 +12,9 @@ import { violationsOf } from '../findings/symptoms.ts';
 import type { SearchResult } from '../search.ts';
 import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 
+/** The code of the unknown verdict of a run that was stopped for its cost. */
+export const EXCESSIVE_COST = 'campaign:excessive-cost';
+
 /** Identifies the test and trial that a run belongs to. */
 type Origin = Pick<Chunk, 'testId' | 'trial'>;
 
@@ -37,9 +40,12 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
 }
 
 /** The rest of a run that was stopped for its cost may have a violation, so its verdict is unknown. */
-function costlyReport(origin: Origin, { seed, excessiveCost, counts = {}, logs }: StoppedRun): RunReport {
+function costlyReport(
+  origin: Origin,
+  { seed, excessiveCost, counts = {}, cpu, logs }: StoppedRun,
+): RunReport {
   const reason = `unknown: too costly a run, stopped after ${Math.round(excessiveCost! / 1e3)} s`;
-  const names = { [reason]: 'campaign:excessive-cost' };
+  const names = { [reason]: EXCESSIVE_COST };
   const { operations = 0, faults = 0, nanos = 0 } = counts;
   const line = {
     ...crashLine(origin, seed, reason),
@@ -49,7 +55,7 @@ function costlyReport(origin: Origin, { seed, excessiveCost, counts = {}, logs }
     faults,
     nanos,
   } as const;
-  return { line, took: excessiveCost!, ...(logs && { logs }) };
+  return { line, took: excessiveCost!, ...(cpu && { cpu }), ...(logs && { logs }) };
 }
 
 export function diskFailure(error: string): StoreError {

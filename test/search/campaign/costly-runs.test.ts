@@ -59,9 +59,10 @@ describe.runIf(TRACING.isMet()).each([true, false])('with skipsSnapshots %s', (s
   test('a run that exceeds both parts of its cost limit is unknown', async () => {
     const perform = busySystem(false);
     expect((await perform(1e9, 60_000, skipsSnapshots)).line.valid).toBe(true);
-    const { line, took, logs } = await perform(1e15, 2_000, skipsSnapshots);
+    const { line, took, cpu, logs } = await perform(1e15, 2_000, skipsSnapshots);
     expect(line).toMatchObject({ valid: 'unknown', kinds: [expect.stringContaining('too costly')] });
     expect(took).toBeGreaterThanOrEqual(2_000);
+    expect(cpu).toMatchObject({ runs: 1 });
     if (skipsSnapshots) expect(Object.values(logs!).join()).toContain('started');
     const next = (await perform(1e9, 60_000, skipsSnapshots)).line;
     expect([next.valid, next.isFromSnapshot === true]).toEqual([true, !skipsSnapshots]);
