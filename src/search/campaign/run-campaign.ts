@@ -14,6 +14,7 @@ import type { Chunk, Executor, RunSummary } from './chunk.ts';
 import { guidanceFrom } from './guidance.ts';
 import type { EarlierFailure } from './learned/earlier-failures.ts';
 import { FailoverCache } from './learned/failover-cache.ts';
+import { costlyLine } from './run-report.ts';
 import { FIRST_RUN_STALL } from './stopped-runs.ts';
 
 /** How often the time limit is checked between run completions, in ms. */
@@ -326,6 +327,13 @@ export class CampaignRun extends CampaignResults {
     return Math.max(maxTime, extended);
   }
 
+  /** If the user has accepted costly runs, they get no limit. A stopped run would then pass, although its end may show a violation. */
+  private costLimitFor(chunk: Chunk, maxTime: number): Chunk['costLimit'] {
+    const { tally } = this;
+    const [cause] = tally.causesOf(costlyLine(chunk, chunk.seeds[0]!, 0));
+    return chunk.native || tally.findings.entryOf(cause!) ? undefined : this.costs.limitFor(maxTime);
+  }
+
   private async performChunk(
     planned: Chunk,
     avoided: Guidance['avoided'] | undefined,
@@ -349,7 +357,7 @@ export class CampaignRun extends CampaignResults {
       const chunk = drawn
         ? {
             ...planned,
-            ...(maxTime && { maxTime, costLimit: planned.native ? undefined : this.costs.limitFor(maxTime) }),
+            ...(maxTime && { maxTime, costLimit: this.costLimitFor(planned, maxTime) }),
             spec: this.isOpenEnded ? this.sites.inform(drawn.spec) : drawn.spec,
           }
         : planned;

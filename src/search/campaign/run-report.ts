@@ -39,23 +39,19 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
   });
 }
 
-/** The rest of a run that was stopped for its cost may have a violation, so its verdict is unknown. */
 function costlyReport(
   origin: Origin,
   { seed, excessiveCost, counts = {}, cpu, logs }: StoppedRun,
 ): RunReport {
-  const reason = `unknown: too costly a run, stopped after ${Math.round(excessiveCost! / 1e3)} s`;
-  const names = { [reason]: EXCESSIVE_COST };
   const { operations = 0, faults = 0, nanos = 0 } = counts;
-  const line = {
-    ...crashLine(origin, seed, reason),
-    valid: 'unknown',
-    names,
-    operations,
-    faults,
-    nanos,
-  } as const;
+  const line = { ...costlyLine(origin, seed, excessiveCost!), operations, faults, nanos };
   return { line, took: excessiveCost!, ...(cpu && { cpu }), ...(logs && { logs }) };
+}
+
+/** The index line of a run that was stopped for its cost after `took` ms. The rest of the run may have a violation, so it is unknown. */
+export function costlyLine(origin: Origin, seed: RunSummary['seed'], took: number): RunSummary {
+  const reason = `unknown: too costly a run, stopped after ${Math.round(took / 1e3)} s`;
+  return { ...crashLine(origin, seed, reason), valid: 'unknown', names: { [reason]: EXCESSIVE_COST } };
 }
 
 export function diskFailure(error: string): StoreError {

@@ -9,6 +9,7 @@ import { resolveStoredSpec } from '../../../src/run/stored-runs/resolve-stored-s
 import type { Chunk, RunReport } from '../../../src/search/campaign/chunk.ts';
 import { EarlierFailures } from '../../../src/search/campaign/learned/earlier-failures.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
+import { costlyLine } from '../../../src/search/campaign/run-report.ts';
 import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -337,6 +338,19 @@ test('runs get a cost limit once they have peers, also from earlier campaigns', 
   const limit = { total: 60_000, perSecond: 2_000 };
   expect(await limits()).toEqual([undefined, undefined, limit]);
   expect(await limits()).toEqual([limit, limit, limit]);
+});
+
+test('accepting a costly run lifts the limit, so that no run passes unchecked', async () => {
+  const { night } = seriesIn('accepted-cost');
+  const flags = { budget: '5m' };
+  const [chunk] = (await night({ runs: 3, flags })).chunks;
+  const reports = (_: number, { seed }: TestSpec) => ({ line: costlyLine(chunk!, seed, 61_000) });
+  const { exitCode, verdict, findings } = await night({ runs: 1, flags, reports });
+  expect([exitCode, verdict.advice]).toEqual([2, 'Replay the costly run to see why.']);
+  const isLimited = async (known: string[]) =>
+    (await night({ runs: 2, flags, known })).chunks.map(({ costLimit }) => costLimit !== undefined);
+  expect(await isLimited([])).toEqual([true, true]);
+  expect(await isLimited([findings.findings[0]!.id])).toEqual([false, false]);
 });
 
 test('the directory holds no secret, and a damaged file is an error that names it', async () => {
