@@ -5,6 +5,7 @@ import type { Terminal } from '../../src/cli/terminal/terminal.ts';
 export interface Answer {
   readonly code: number;
   readonly out: string;
+  /** Without progress lines, which depend on the speed of the machine. */
   readonly err: string;
 }
 
@@ -32,8 +33,8 @@ export async function momusWatched(
   const plain = new Chalk({ level: 0 });
   const terminal: Terminal = {
     out: (text) => out.push(text),
-    err(text) {
-      err.push(text);
+    err(text, as) {
+      if (as !== 'progress') err.push(text);
       onError?.(text);
     },
     paint: plain,

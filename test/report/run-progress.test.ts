@@ -32,7 +32,8 @@ test('only a slow run is described', () => {
 test('a single run prints a line every ten seconds until it ends', async () => {
   vi.useFakeTimers();
   const lines: string[] = [];
-  const terminal = { watched: false, err: (line: string) => lines.push(line) } as unknown as Terminal;
+  const err: Terminal['err'] = (line, as) => as === 'progress' && lines.push(line);
+  const terminal = { watched: false, err } as Terminal;
   const run = { phase: 'checking', time: 0, timeLimit: 1e9, elapsed: 0 } as const;
   await withRunProgress(
     () => run,

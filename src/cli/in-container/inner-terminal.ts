@@ -10,6 +10,6 @@ export function innerTerminal(terminal: Terminal, momus: string): Terminal {
     ...terminal,
     momus,
     out: (text, as) => terminal.out(withDriveLetters(text), as),
-    err: (text) => terminal.err(withDriveLetters(text)),
+    err: (text, as) => terminal.err(withDriveLetters(text), as),
   };
 }

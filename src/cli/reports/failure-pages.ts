@@ -68,7 +68,7 @@ export async function writeFailurePages(
     const folder = store.folderOf(run);
     const file = join(folder, REPORT_FILE);
     const notice = setTimeout(
-      () => terminal.err(`${run} is being replayed to write its report (--no-report skips this)`),
+      () => terminal.err(`${run} is being replayed to write its report (--no-report skips this)`, 'progress'),
       NOTICE_DELAY[terminal.watched ? 'interactive' : 'logged'],
     );
     const isTrailShown = isWhole === true && trailIn(folder) !== undefined;

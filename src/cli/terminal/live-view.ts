@@ -60,7 +60,7 @@ async function withPeriodicLines<T>(
   terminal: Terminal,
   body: (printAbove: (line: string) => void) => Promise<T>,
 ): Promise<T> {
-  const timer = setInterval(() => terminal.err(line()), LINE_INTERVAL_MS);
+  const timer = setInterval(() => terminal.err(line(), 'progress'), LINE_INTERVAL_MS);
   try {
     return await body((text) => terminal.err(text));
   } finally {

@@ -70,7 +70,7 @@ export async function withRunProgress<T>(
     const [run, elapsed] = [current(), performance.now() - began];
     if (run === undefined || elapsed < QUIET_MS) return;
     const line = `after ${formatRoughDuration(elapsed)}: ${describeRun(run)}`;
-    if (!watched) return terminal.err(line);
+    if (!watched) return terminal.err(line, 'progress');
     isDrawn = true;
     // The cursor returns to the start of the line, so that other output replaces it.
     aboveBar(() => process.stderr.write(`${cut(line, width - 1)}\r`));
@@ -128,7 +128,10 @@ function printLines(progress: Progress, terminal: Terminal): () => void {
     const details = progress.details?.() ?? [];
     if (done() === printed && details.length === 0) return;
     printed = done();
-    terminal.err([`${printed} of ${progress.total} ${progress.unit}${left()}`, ...details].join('; '));
+    terminal.err(
+      [`${printed} of ${progress.total} ${progress.unit}${left()}`, ...details].join('; '),
+      'progress',
+    );
   }, LINE_INTERVAL_MS);
   return () => clearInterval(timer);
 }

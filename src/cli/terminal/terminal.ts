@@ -10,8 +10,8 @@ const MAX_WIDTH = 100;
 export interface Terminal {
   /** Prints a line of results to standard output. With `command`, it is a workflow command for the CI system. */
   out(text: string, as?: 'command'): void;
-  /** Prints a line to standard error, for everything but results. */
-  err(text: string): void;
+  /** Prints a line to standard error, for everything but results. With `progress`, the line appears only because time has passed. */
+  err(text: string, as?: 'progress'): void;
   /** Colours for `out`. */
   readonly paint: ChalkInstance;
   /** Colours for `err`. */
@@ -35,7 +35,7 @@ export function guarded(terminal: Terminal): Terminal {
     ...terminal,
     out: (text, as) =>
       terminal.out(as === 'command' ? workflowCommand(text) : escapeControls(text, terminal.paint)),
-    err: (text) => terminal.err(escapeControls(text, terminal.paintErr)),
+    err: (text, as) => terminal.err(escapeControls(text, terminal.paintErr), as),
   };
 }
 
