@@ -53,6 +53,15 @@ test.each([
   ['red', copyOf, 1],
   ['green', fixedCopyOf, 0],
 ])('a %s suite of 0.9.0 keeps its exit code', { timeout: 600_000 }, async (_, projectOf, code) => {
-  const result = await inShell(projectOf('0.9.0'), {}, 'regress', 'measured', '--threads', '1');
+  const result = await inShell(
+    projectOf('0.9.0'),
+    {},
+    'regress',
+    'measured',
+    '--runs',
+    '4',
+    '--threads',
+    '1',
+  );
   expect(result.code, result.text).toBe(code);
 });

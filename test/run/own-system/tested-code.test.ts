@@ -3,6 +3,7 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { filesNamedBy, withNamedFiles } from '../../../src/run/user-files/source-files.ts';
@@ -13,18 +14,25 @@ import { registerProject } from './register-server.ts';
 
 const TEST = ['test', './store.mjs', '--nemesis', 'none'];
 
+// The server drops writes only if every variable reaches it.
 test.each([
-  ['a hook', "{ SYNC: process.env.SYNC ?? 'on' }", undefined],
-  ['an import', 'early', "const { SYNC = 'on' } = process.env; export const early = { SYNC };"],
-  ['a copy of the environment', '{ ...process.env }', undefined],
-  ['a computed name', "{ ['SY' + 'NC']: process.env['sync'.toUpperCase()] }", undefined],
-])('a variable that %s reads reaches the server, and a replay has its value', async (_, env, config) => {
-  const folder = registerProject(env, config);
-  expect(await inShell(folder, { SYNC: 'off', UNRELATED: 'x' }, ...TEST)).toMatchObject({ code: 1 });
+  [
+    'a hook, an import and a computed name',
+    "{ SYNC: process.env.FIRST + early.SECOND + process.env['third'.toUpperCase()] }",
+    { FIRST: 'o', SECOND: 'f', THIRD: 'f' },
+  ],
+  ['a copy of the environment', '{ ...process.env }', { SYNC: 'off' }],
+])('variables reach the server through %s, and a replay has their values', async (_, env, variables) => {
+  const folder = registerProject(
+    env,
+    "const { SECOND = '' } = process.env; export const early = { SECOND };",
+  );
+  expect(await inShell(folder, { ...variables, UNRELATED: 'x' }, ...TEST)).toMatchObject({ code: 1 });
   const { id, spec } = storedRun(folder);
-  expect(spec).toMatch(/SYNC: "?off/);
+  expect(parse(spec).variables).toMatchObject(variables);
   expect(spec).not.toContain('UNRELATED');
-  expect((await inShell(folder, { SYNC: 'on' }, 'replay', id)).text).toContain('✓ the same run');
+  const changed = Object.fromEntries(Object.keys(variables).map((name) => [name, 'on']));
+  expect((await inShell(folder, changed, 'replay', id)).text).toContain('✓ the same run');
 });
 
 test('a different result is stored beside the old one, and a replay names the changed file', async () => {
