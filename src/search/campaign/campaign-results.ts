@@ -1,14 +1,12 @@
-import { utimesSync } from 'node:fs';
 import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
 import type { Campaign, CampaignTest, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
-import { plainTest, testIdOf } from '../../core/spec/campaign/test-id.ts';
+import { testIdOf } from '../../core/spec/campaign/test-id.ts';
 import { supplySecrets } from '../../core/spec/secret-parameters.ts';
-import { hasNonFlagSettings, type TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
-import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
+import { CampaignFolder } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
-import { StoreError, withStoreErrors } from '../../store/store-error.ts';
+import { StoreError } from '../../store/store-error.ts';
 import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
 import { causesOf } from '../findings/causes.ts';
 import type { Finding, Reduction } from '../findings/finding.ts';
@@ -17,20 +15,14 @@ import { ReductionQueue } from '../findings/reduction-queue.ts';
 import { causesFromSummary } from '../findings/summary-causes.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { buildIdWith } from './build.ts';
-import { labelOf, occurrenceOf, subjectsOf, versionsIn } from './campaign-facts.ts';
-import {
-  type CampaignFacts,
-  type CampaignState,
-  type Ending,
-  factsIn,
-  type Lead,
-  type VerdictOptions,
-} from './campaign-state.ts';
+import { type CampaignOptions, stateOf } from './campaign-record.ts';
+import { type CampaignState, type Ending, factsIn, type Lead } from './campaign-state.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from './chunk.ts';
 import { planOf } from './general/gaps.ts';
 import { Leads } from './general/leads.ts';
 import { UPGRADES } from './general/scenarios.ts';
 import { withUpgradeAdvice } from './general/upgrade-advice.ts';
+import { keepLead, keepRun } from './keep-run.ts';
 import {
   type EarlierFailure,
   EarlierFailures,
@@ -42,16 +34,11 @@ import { RunCosts } from './run-costs.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
 import { StoppedRuns } from './stopped-runs.ts';
-import { readResults, readRun, storedResults, storedRun } from './stored-names.ts';
+import { readResults, readRun, storedRun } from './stored-names.ts';
 import { Tally } from './tally.ts';
 
 /** A line of the campaign's index. `at` is when the run ended, in ms since the campaign began. */
 type IndexLine = RunSummary & { readonly at: number };
-
-export interface CampaignOptions extends VerdictOptions {
-  /** The path of the known-findings file, as the user gave it. */
-  readonly knownFile?: string | undefined;
-}
 
 /**
  * The results of a campaign so far, in memory and in the store. A run counts only once it is fully on disk, so however this process
@@ -176,7 +163,7 @@ export class CampaignResults {
     return this.campaign.tests.some(({ draw }) => draw !== undefined);
   }
 
-  private get hasUpgrades(): boolean {
+  get hasUpgrades(): boolean {
     return this.campaign.tests.some(({ scenarios }) => scenarios?.has(UPGRADES));
   }
 
@@ -225,7 +212,7 @@ export class CampaignResults {
       const found = {
         ...this.withCauses(report),
         isTrial: true,
-        run: this.persist(() => this.keep(report, chunk)),
+        run: this.persist(() => keepRun(this.store, report, chunk, this.isGeneral)),
       } as const;
       return this.addFailedTrial(
         {
@@ -317,7 +304,7 @@ export class CampaignResults {
       this.tally.addCpu(report.cpu);
       // With a fixed set of runs, the results must not depend on the order in which the runs end.
       const isKept = line.valid === true || this.tally.needsRun(line, !this.isOpenEnded);
-      const run = isKept ? this.persist(() => this.keep(report, chunk)) : undefined;
+      const run = isKept ? this.persist(() => keepRun(this.store, report, chunk, this.isGeneral)) : undefined;
       this.persist(() => report.sites && this.sites.add(chunk.spec, report.sites, at));
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
       findings.push(...this.count(lines.at(-1)!));
@@ -382,35 +369,6 @@ export class CampaignResults {
     return this.scheduler.record(line, took, this.tally.findings.areRepeated(line.causes ?? []));
   }
 
-  /** Stores a failing run and returns its ID. Returns undefined if the run's index line is enough to reproduce it. */
-  private keep({ line, whole, logs }: RunReport, { spec }: Chunk): string | undefined {
-    const changed = hasNonFlagSettings(spec);
-    if (whole !== undefined)
-      return this.store.keep(whole.outcome, whole.history, {
-        trial: changed ? line.trial : undefined,
-        logs: whole.logs,
-      });
-    // A drawn run may depend on earlier runs.
-    if (line.isHang || (this.isGeneral && typeof line.valid !== 'boolean'))
-      return this.store.keepSpec(
-        { ...spec, seed: line.seed },
-        logs,
-        line.valid === 'unknown'
-          ? (line.causes?.[0]?.summary ?? line.kinds?.[0]?.replace('unknown: ', ''))
-          : undefined,
-      );
-    // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
-    return changed && line.valid === 'crashed' ? this.store.keepSpec(spec, logs) : undefined;
-  }
-
-  /** Dates the run back, so that a failure stays the newest run, which `momus show` shows by default. */
-  private keepLead(spec: TestSpec, reason: string): string {
-    const run = this.store.keepSpec(spec, {}, reason);
-    const began = new Date(this.startedAt);
-    withStoreErrors(this.store.folder, () => utimesSync(this.store.folderOf(run), began, began));
-    return run;
-  }
-
   private count({ seen: _, ...line }: RunSummary): Finding[] {
     this.costs.add(line);
     this.series?.add(line);
@@ -428,7 +386,9 @@ export class CampaignResults {
 
   /** Records why the campaign has ended. Returns `store` instead if its results could not be stored. */
   protected end(ending: Ending): Ending {
-    const leads = this.persist(() => this.leads.select((spec, reason) => this.keepLead(spec, reason)));
+    const leads = this.persist(() =>
+      this.leads.select((spec, reason) => keepLead(this.store, spec, reason, this.startedAt)),
+    );
     if (ending !== 'interrupted' && this.tally.total.operations > 0)
       this.persist(() =>
         this.series?.save(
@@ -448,61 +408,17 @@ export class CampaignResults {
   }
 
   private stateAt(ending: Ending | undefined, leads: readonly Lead[] = []): CampaignState {
-    const { campaign, tests, tally, limit } = this;
-    const elapsedMs = Math.round(this.elapsed);
-    const facts: CampaignFacts = {
-      startedAt: this.startedAt,
+    const { tally, campaign, startedAt, build, options, failedTrials } = this;
+    const endFacts = ending && {
       ending,
-      elapsedMs,
-      limitMs: Number.isFinite(limit) ? limit : undefined,
-      isOpenEnded: this.isOpenEnded,
-      updatesKnown: this.options.updatesKnown,
-      extension: this.options.extension,
-      hasUpgrades: this.hasUpgrades,
-      labels: Object.fromEntries([...tests].map(([id, test]) => [id, labelOf(test)])),
-      failover: Math.max(0, ...campaign.tests.map(({ failover }) => failover?.measured ?? 0)),
-      cpu: tally.cpu,
-      ...(ending && {
-        runsLeftInSurvey: this.isGeneral
-          ? this.scheduler.runsLeftInSurvey(tally.draws.pendingIn(campaign.tests))
-          : 0,
-        stopped: this.stopped.all,
-        ...(leads.length > 0 && { leads }),
-        series: this.series?.factsOf(tally, this.earlierFailures),
-        findings: tally.findings.all.map((finding) =>
-          occurrenceOf(finding, tests.get(finding.fastest.testId)!),
-        ),
-      }),
+      runsLeftInSurvey: this.isGeneral
+        ? this.scheduler.runsLeftInSurvey(tally.draws.pendingIn(campaign.tests))
+        : 0,
+      stopped: this.stopped.all,
+      ...(leads.length > 0 && { leads }),
+      series: this.series?.factsOf(tally, this.earlierFailures),
     };
-    return { record: this.recordWith(facts), facts, tally, elapsedMs, ending };
-  }
-
-  private recordWith(facts: CampaignFacts): CampaignRecord {
-    const tests = [...this.tests].map(([id, test]) => [id, plainTest(test)] as const);
-    const sites = this.siteCoverage;
-    const versions = facts.ending === undefined ? [] : versionsIn(this.tally.findings.all, this.tests);
-    return {
-      name: this.campaign.name,
-      build: this.build,
-      ended: facts.ending !== undefined && facts.ending !== 'interrupted',
-      expect: this.campaign.expect,
-      ...(this.isGeneral && { isGeneral: true }),
-      ...(Object.keys(sites).length > 0 && { sites }),
-      ...(Number.isFinite(this.total) ? { runs: this.total } : {}),
-      ...(this.known !== undefined && {
-        known: this.known,
-        knownFile: this.options.knownFile,
-        subjects: subjectsOf(this.campaign.tests),
-      }),
-      ...(versions.length > 0 && { versions }),
-      facts,
-      ...storedResults({
-        tests: Object.fromEntries(tests),
-        plan: this.tally.plan,
-        reductions: [...this.tally.findings.reductions],
-        failedTrials: this.failedTrials,
-      }),
-    };
+    return stateOf(this, { startedAt, build, options, failedTrials, endFacts });
   }
 }
 
