@@ -218,7 +218,7 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
     line({ 'runs per workload': workloads }),
     line({ 'earlier failures that their replay no longer shows': series?.passed ?? [] }),
     line({
-      'runs near rare errors': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
+      'runs near former failures': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
       'with earlier campaigns': series
         ? [`${counted(series.runs, 'run')} in ${series.campaigns} campaigns`]
         : [],

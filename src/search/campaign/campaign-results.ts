@@ -247,7 +247,7 @@ export class CampaignResults {
     if (!hasRecurred && lacksFinalReads)
       return [...found, ...undecided(`another failure ends its replay early: ${kinds?.[0]}`)];
     earlierFailures.settle(failure, hasRecurred);
-    if (failure.origin && !hasRecurred) tally.rareRuns.addFormerFailure(failure.origin);
+    if (failure.origin && !hasRecurred) tally.followUps.addFailure(failure.origin);
     return found;
   }
 

@@ -84,8 +84,6 @@ export interface RunSummary extends Evidence {
   readonly newBehaviours?: readonly number[] | undefined;
   /** Its behaviours that few earlier runs have shown. */
   readonly rareBehaviours?: readonly number[] | undefined;
-  /** The errors among its new and rare behaviours. */
-  readonly rareErrors?: readonly number[] | undefined;
   /** Whether its new behaviours include a site, or a crash at a site. */
   readonly hasNewSites?: boolean | undefined;
   /** Set if the run ended its workload early, to stay within `Chunk.maxTime`. */

@@ -20,7 +20,7 @@ export function guidanceFrom(
   tally: Tally,
   { tests, active, threads, isSurveying, avoided }: Situation,
 ): Guidance {
-  const { draws, avoidance, rareRuns, hasSlowStart } = tally;
+  const { draws, avoidance, followUps, hasSlowStart } = tally;
   const scenarioRuns = new Map(draws.scenarioRuns);
   for (const { scenario } of active) scenarioRuns.set(scenario, (scenarioRuns.get(scenario) ?? 0) + 1);
   const held = active.flatMap(({ faults = [] }) => faults);
@@ -36,7 +36,7 @@ export function guidanceFrom(
     earlierScenarioRuns: draws.earlierScenarioRuns,
     pendingFaults: new Set(untried.length > 0 ? untried : pending),
     // A follow-up would not test what the survey lacks.
-    rareRuns: isSurveying ? [] : rareRuns.weighted,
+    formerFailures: isSurveying ? [] : followUps.pending,
     avoided: avoided ?? avoidance.draw(),
     ...(isSlow && { bootOf }),
   };

@@ -13,9 +13,9 @@ import { causesFromSummary } from '../findings/summary-causes.ts';
 import type { RunSummary } from './chunk.ts';
 import { Avoidance } from './general/avoidance.ts';
 import { DrawTally } from './general/draw-tally.ts';
+import { FollowUps } from './general/follow-ups.ts';
 import { faultGaps, type Gap, type Plan, sizeGaps, workloadGaps } from './general/gaps.ts';
 import { Novelty } from './general/novelty.ts';
-import { RareRuns } from './general/rare-runs.ts';
 import type { Learned } from './learned/learned.ts';
 import { NativeTally } from './native/native-tally.ts';
 import { SystemCoverage } from './system-coverage.ts';
@@ -58,7 +58,7 @@ export class Tally {
   readonly avoidance: Avoidance;
   readonly draws: DrawTally;
   readonly novelty: Novelty;
-  readonly rareRuns: RareRuns;
+  readonly followUps: FollowUps;
   readonly native = new NativeTally();
   /** Where the runs of traced servers spent CPU time. It omits the runs before a campaign was resumed. */
   cpu: CpuProfile | undefined;
@@ -87,7 +87,7 @@ export class Tally {
     this.avoidance = new Avoidance(this.findings, earlier?.recentRuns);
     this.draws = new DrawTally(earlier?.draws);
     this.novelty = new Novelty(earlier?.novelty);
-    this.rareRuns = new RareRuns(this.novelty, earlier?.rareRuns);
+    this.followUps = new FollowUps(earlier?.formerFailures);
     for (const id of specs.keys())
       this.tests.set(id, {
         ...noCounts(),
@@ -123,7 +123,7 @@ export class Tally {
     this.native.add(line);
     this.draws.add(line);
     this.novelty.add(line);
-    this.rareRuns.add(line);
+    this.followUps.add(line);
     if (line.gaps?.[COMPLETE_UPGRADE]) this.hasCompleteUpgrade = true;
     total.operations += line.operations;
     total.faults += line.faults;

@@ -147,7 +147,7 @@ test('a resumed campaign keeps its seeds, and counts each run once', async () =>
   expect(tested).toContain('with earlier campaigns: 20 runs in 2 campaigns');
 });
 
-test('a rare failure fails every campaign until it is fixed, and then gets follow-ups', async () => {
+test('a rare failure fails every campaign until it is fixed', async () => {
   const { night } = seriesIn('failure');
   const fails = ({ seed, workload }: TestSpec) =>
     seed === failing && workload === 'set' ? 'lost' : undefined;
@@ -160,9 +160,8 @@ test('a rare failure fails every campaign until it is fixed, and then gets follo
     expect([exitCode, counts.valid, counts.recurrences]).toEqual([1, 5, 1]);
     expect(findings.findings.map(({ id }) => id)).toEqual([first.findings.findings[0]!.id]);
   }
-  const fixed = await night({ runs: 150 });
+  const fixed = await night({ runs: 5 });
   expect([fixed.exitCode, runsIn('replaying', fixed)]).toEqual([0, 1]);
-  expect(fixed.run.tally.draws.followUps).toBeGreaterThan(0);
   expect(runsIn('replaying', await night({ runs: 1 }))).toBe(0);
 });
 
@@ -259,34 +258,35 @@ test('a failure is replayed with the current values of the variables that the mo
   expect([second.exitCode, second.specs[0]!.variables]).toEqual([1, { BUILD_ID: '102' }]);
 });
 
-test('a later campaign follows a run with a rare error, with its size and kinds of faults but other timings', async () => {
+test('a failure whose replay passes gets follow-ups, with its size and kinds of faults but other timings', async () => {
   const { night, store } = seriesIn('follow');
-  let rare: TestSpec | undefined;
+  let failed: TestSpec | undefined;
+  let n = 0;
   await night({
     runs: 40,
-    reports(n, spec) {
-      if (rare !== undefined || n < 20 || spec.nemeses[0]?.name !== 'churn') return undefined;
-      rare = spec;
-      return withError('server', 2, 'error: odd');
+    fails(spec) {
+      if (failed !== undefined || ++n < 20 || spec.nemeses[0]?.name !== 'churn') return undefined;
+      failed = spec;
+      return 'lost';
     },
   });
   const { run, specs, name } = await night({ runs: 400 });
   const lines = readFileSync(join(store.folder, 'campaigns', name, 'runs.jsonl'), 'utf8')
     .trim()
     .split('\n');
-  const followUps = specs.filter((_, i) => lines[i]!.includes('"isFollowUp":true'));
+  // The first spec is the replay, which has no line.
+  const followUps = specs.slice(1).filter((_, i) => lines[i]!.includes('"isFollowUp":true'));
   const shapeOf = ({ nodes, nemeses, schedule }: TestSpec) => [
     nodes,
     schedule,
     nemeses[0]!.name,
     nemeses[0]!.parameters.kinds,
   ];
-  expect(followUps.length).toBeGreaterThan(1);
-  expect(followUps.length).toBeLessThanOrEqual(6);
+  expect(followUps).toHaveLength(6);
   expect(run.tally.draws.followUps).toBe(followUps.length);
   for (const spec of followUps) {
-    expect(shapeOf(spec)).toEqual(shapeOf(rare!));
-    expect(spec.nemeses).not.toEqual(rare!.nemeses);
+    expect(shapeOf(spec)).toEqual(shapeOf(failed!));
+    expect(spec.nemeses).not.toEqual(failed!.nemeses);
   }
 });
 

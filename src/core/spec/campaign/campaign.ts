@@ -66,8 +66,8 @@ export interface Guidance {
   readonly bootOf?: ((boot: string) => number) | undefined;
   /** The ingredients to leave out of runs on one node, and of runs on clusters. */
   readonly avoided: Readonly<Record<'single' | 'cluster', Avoided>>;
-  /** The runs that have shown something rare. A draw of the same scenario and variant may follow one of them. */
-  readonly rareRuns?: readonly RareRun[] | undefined;
+  /** A draw of the same scenario and variant may be a follow-up of one of these failures. */
+  readonly formerFailures?: readonly FormerFailure[] | undefined;
 }
 
 /** The inputs from which a run got its size, its settings and its faults. Plain JSON data. */
@@ -87,11 +87,12 @@ export interface DrawInputs {
   readonly boot?: { readonly seed: string; readonly number: number } | undefined;
 }
 
-export interface RareRun {
+/** The draw of a failure of an earlier campaign whose replay has passed. */
+export interface FormerFailure {
   readonly scenario: string;
   readonly inputs: DrawInputs;
-  /** The priority of following it, from 0 to 1. */
-  readonly weight: number;
+  /** The number of its follow-ups so far. */
+  readonly followUps: number;
 }
 
 /** Ingredients to leave out, each with the ID of a failure's cause that needs it. */
@@ -111,7 +112,7 @@ export interface RunParts {
   readonly avoided?: Readonly<Record<string, string>> | undefined;
   /** Releases up to 0.9.0 stored none. */
   readonly inputs?: DrawInputs | undefined;
-  /** Set if the run follows a rare run, whose `inputs` it has. */
+  /** Set if the run is a follow-up of a `FormerFailure`, whose `inputs` it has. */
   readonly isFollowUp?: true | undefined;
 }
 

@@ -23,7 +23,7 @@ export interface Growth {
   readonly hasLevelledOff: boolean;
 }
 
-type Novelties = Pick<RunSummary, 'newBehaviours' | 'rareBehaviours' | 'rareErrors' | 'hasNewSites'>;
+type Novelties = Pick<RunSummary, 'newBehaviours' | 'rareBehaviours' | 'hasNewSites'>;
 
 /** Tracks the behaviours that a series of general campaigns has seen: log messages, errors, sites, crashes at sites, and anomalies. */
 export class Novelty {
@@ -54,7 +54,7 @@ export class Novelty {
   }
 
   /** The behaviours of a run that no earlier run has shown, or only a few. */
-  newIn({ behaviours = [], errors = [], sites, line }: RunReport): Novelties {
+  newIn({ behaviours = [], sites, line }: RunReport): Novelties {
     const isNew = (hash: number) => !this.counts.has(hash);
     const isCounted = (hash: number) => Number.isFinite(this.countOf(hash));
     const atSites = sites?.flatMap(({ site, trials: [kills, losses] }) => {
@@ -66,7 +66,6 @@ export class Novelty {
     return {
       newBehaviours: [...all].filter(isNew),
       rareBehaviours: [...all].filter((hash) => !isNew(hash) && isCounted(hash)),
-      rareErrors: errors.map(({ hash }) => hash).filter(isCounted),
       hasNewSites: atSites?.some(isNew),
     };
   }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
 import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
-import type { DrawInputs, DrawnTest, Guidance, RareRun } from '../../../core/spec/campaign/campaign.ts';
+import type { DrawInputs, DrawnTest, FormerFailure, Guidance } from '../../../core/spec/campaign/campaign.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
@@ -44,8 +44,8 @@ export interface Source extends Subject {
   readonly scenarioOf: (seed: Seed) => Scenario;
 }
 
-/** The most runs of a scenario that follow a rare run, as a share. */
-const MAX_FOLLOW_UPS = 1 / 3;
+/** The share of a scenario's runs that are follow-ups, while it has a former failure. */
+const FOLLOW_UP_SHARE = 1 / 3;
 
 /** Draws a run as an ordinary spec, which replays without the campaign. Throws a `UsageError` if the system rejects the spec. */
 export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: Guidance): DrawnTest {
@@ -60,11 +60,11 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
   const isSwarm = scenario.name === SWARM;
   const hasFaults = isSwarm || scenario.draw !== undefined;
   const variant = createHash('sha256').update(source.variant).digest('hex').slice(0, 8);
-  const rare = (guidance?.rareRuns ?? []).filter(
+  const failures = (guidance?.formerFailures ?? []).filter(
     (run) => run.scenario === scenario.name && run.inputs.variant === variant,
   );
-  // A follow-up has the inputs of a rare run, and so its size, settings and faults. Only the draws from `fresh` differ.
-  const followed = drawFollowed(rare, fresh.fork('follow'));
+  // A follow-up has the inputs of a former failure, and so its size, settings and faults. Only the draws from `fresh` differ.
+  const followed = drawFollowed(failures, fresh.fork('follow'));
   const runs = guidance?.scenarioRuns.get(scenario.name) ?? 0;
   const inputs: DrawInputs = followed ?? {
     variant,
@@ -204,11 +204,9 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
   return { ...drawn, parts, isSuitable: omitted.length === avoided.size && (hasOwnFaults || !scenario.draw) };
 }
 
-/** Step 1: the rare run to follow, if any. A single run with the full weight gets the largest share. */
-function drawFollowed(rare: readonly RareRun[], random: RandomStream): DrawInputs | undefined {
-  const total = rare.reduce((sum, { weight }) => sum + weight, 0);
-  let left = (random.float() * Math.max(1, total)) / MAX_FOLLOW_UPS;
-  return rare.find(({ weight }) => (left -= weight) < 0)?.inputs;
+/** Step 1: the former failure to follow, if any. */
+function drawFollowed(failures: readonly FormerFailure[], random: RandomStream): DrawInputs | undefined {
+  return failures.length > 0 && random.chance(FOLLOW_UP_SHARE) ? random.pick(failures).inputs : undefined;
 }
 
 interface LoadSetting extends Subject, Pick<FaultSetting, 'nodes' | 'slowness' | 'failover' | 'isShared'> {

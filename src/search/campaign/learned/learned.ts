@@ -8,7 +8,6 @@ import { LearnedFile } from '../../../store/learned-file.ts';
 
 const count = z.int().min(0);
 const names = z.array(z.string()).readonly();
-const hashes = z.array(z.int()).readonly();
 const counts = z.record(z.string(), count).readonly();
 
 const inputs = z.object({
@@ -21,6 +20,8 @@ const inputs = z.object({
   pending: names.optional(),
   boot: z.object({ seed: z.string(), number: count }).optional(),
 });
+
+const origin = z.object({ scenario: z.string(), inputs });
 
 const schema = z.object({
   campaigns: count,
@@ -38,16 +39,8 @@ const schema = z.object({
     totals: z.array(count),
     hasUntriedSites: z.boolean(),
   }),
-  rareRuns: z.array(
-    z.object({
-      scenario: z.string(),
-      inputs,
-      /** Its errors that may be rare. */
-      errors: hashes,
-      followUps: count,
-      hasFailed: z.literal(true).optional(),
-    }),
-  ),
+  /** See `FollowUps`. */
+  formerFailures: z.array(origin.extend({ followUps: count })).default([]),
   /** The samples of `Avoidance`. */
   recentRuns: z.array(
     z.object({
@@ -73,7 +66,7 @@ const schema = z.object({
       /** The spec file of its smallest run. */
       spec: z.string(),
       /** The draw that first showed it. */
-      origin: z.object({ scenario: z.string(), inputs }).optional(),
+      origin: origin.optional(),
       /** The `Reduction` that led to that run. It holds only for this build of Momus, and while the run has this fingerprint. */
       reduced: z.object({ build: z.string(), fingerprint: z.string(), reduction: z.unknown() }).optional(),
     }),

@@ -36,7 +36,7 @@ export class Series {
       ...costs,
       draws: tally.draws.learnedIn(tally.plan!, struck),
       novelty: tally.novelty.learned,
-      rareRuns: tally.rareRuns.learned,
+      formerFailures: tally.followUps.pending,
       recentRuns: tally.avoidance.learned,
       failures: failures.learned(latest?.failures ?? []),
     });
