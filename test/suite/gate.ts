@@ -14,11 +14,11 @@ function changedFiles(since: string): string[] {
   return [...changed, ...git('ls-files', '-z', '--others', '--exclude-standard')].filter(Boolean);
 }
 
-/** The total duration of the gate's files, in seconds as CI measures them, with two workers per core. */
-const TOTAL_BUDGET = 1080;
+/** The total duration of the gate's files, in seconds as CI measures them. */
+const TOTAL_BUDGET = 750;
 
 /** The added files get at least this many seconds, however long the others take. */
-const MIN_BUDGET = 360;
+const MIN_BUDGET = 250;
 
 /** The slow files that the gate runs, and the related ones that exceed its budget. Both lists start with the most relevant. */
 export interface Selection {

@@ -21,10 +21,13 @@ const DATABASES = {
   MongoDB: ['mongodb', 'mongodb'],
 };
 
+/** Nothing repairs the findings of the broken version, so its trials need not wait for that. */
+const OPTIONS = { broken: { recoveryTime: '2 s' }, fixed: {} };
+
 for (const [database, [kind, ...server]] of Object.entries(DATABASES))
   for (const [language, program] of Object.entries(PROGRAMS))
     for (const version of ['broken', 'fixed'])
-      test(`${database} from ${language}, ${version}`, async ({ host }) => {
+      test(`${database} from ${language}, ${version}`, OPTIONS[version], async ({ host }) => {
         if (server.length > 0) await host('db').start(...server);
         const env = { KIND: kind, VERSION: version, PHP_CLI_SERVER_WORKERS: '2' };
         if (language === 'PHP') await host('bank').run('php', 'bank.php', { env });

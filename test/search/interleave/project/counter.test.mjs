@@ -104,7 +104,7 @@ test('limits', async ({ host }) => {
   await (await fetch('http://api/deep')).text();
 });
 
-test('hashing', async ({ host }) => {
+test('hashing', HASTY, async ({ host }) => {
   await host('api').start('memory.mjs', 'signUp');
   await (await fetch('http://api/', { method: 'POST' })).text();
 });
