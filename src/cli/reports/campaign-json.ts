@@ -11,7 +11,7 @@ import { countsByStatus } from './finding-list.ts';
 
 /** Prints a line for each test of a campaign, and then for each finding. */
 export function printCampaignJson(
-  { tests, tally, sites, stopped }: CampaignRun,
+  { tests, tally, sites, stopped, state }: CampaignRun,
   result: CampaignResult,
   terminal: Terminal,
 ): void {
@@ -65,6 +65,7 @@ export function printCampaignJson(
           avoided: avoidedIn(tally),
           growth: tally.novelty.growth,
           followUps: tally.draws.followUps,
+          notReproduced: state.facts.series?.passed,
         }),
         api: apiCoverageOf(tally, test.resolved.spec.system),
         campaign,

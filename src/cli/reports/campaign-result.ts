@@ -27,6 +27,9 @@ import { nativePointers } from './native-runs.ts';
 import { describeSteps } from './site-coverage.ts';
 import { type TestRow, testName, testRows } from './test-table.ts';
 
+/** The flag of `momus replay` that shows a lead's error. The trace of `--log` has no results of operations. */
+const LEAD_FLAGS = { server: '--log', client: '--report' } as const;
+
 const MAX_AVOIDED = 5;
 
 /** The result of a campaign. The terminal, the pages, JUnit, SARIF and JSON all render this value, and compute nothing else. */
@@ -110,7 +113,7 @@ export function resultOf(state: CampaignState, location: Location): CampaignResu
     leads: (facts.leads ?? []).map((lead) => ({
       ...lead,
       title: `${lead.source} error in ${lead.runs} of ${counted(facts.series?.runs ?? tally.novelty.runs, 'run')}`,
-      replay: `${commandForRun('replay', { momus: location.momus, run: lead.run, store: location.store.named })} --log`,
+      replay: `${commandForRun('replay', { momus: location.momus, run: lead.run, store: location.store.named })} ${LEAD_FLAGS[lead.source]}`,
     })),
     tests: testRows(state),
     faults: faultTableOf(tally),
@@ -216,9 +219,9 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
       'failover time': failover ? [`${failover / SECOND} s`] : [],
     }),
     line({ 'runs per workload': workloads }),
-    line({ 'earlier failures that their replay no longer shows': series?.passed ?? [] }),
+    line({ 'earlier failures that no longer occur': series?.passed ?? [] }),
     line({
-      'runs near former failures': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
+      'follow-ups of earlier failures': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
       'with earlier campaigns': series
         ? [`${counted(series.runs, 'run')} in ${series.campaigns} campaigns`]
         : [],

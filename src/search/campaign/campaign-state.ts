@@ -61,7 +61,7 @@ export interface SeriesFacts {
   readonly growth: Growth;
   /** The fault that has struck in the fewest runs. */
   readonly rarest?: { readonly fault: string; readonly runs: number } | undefined;
-  /** The IDs of the earlier failures whose replays no longer show them. */
+  /** The IDs of the earlier failures that neither their replays nor other runs have shown. */
   readonly passed?: readonly string[] | undefined;
   /** The names of the current campaign's gaps that an earlier campaign has tested. */
   readonly closedGaps: readonly string[];

@@ -162,7 +162,19 @@ test('a rare failure fails every campaign until it is fixed', async () => {
   }
   const fixed = await night({ runs: 5 });
   expect([fixed.exitCode, runsIn('replaying', fixed)]).toEqual([0, 1]);
+  expect(fixed.run.state.facts.series!.passed).toEqual([first.findings.findings[0]!.id]);
   expect(runsIn('replaying', await night({ runs: 1 }))).toBe(0);
+});
+
+test('a failure whose replay passes is not called gone if another run shows it', async () => {
+  const { night } = seriesIn('moved');
+  const first = await night({ runs: 1, fails: () => 'lost' });
+  const { run, findings } = await night({
+    runs: 10,
+    fails: ({ seed }) => (seed === first.specs[0]!.seed ? undefined : 'lost'),
+  });
+  expect(findings.findings.map(({ id }) => id)).toContain(first.findings.findings[0]!.id);
+  expect(run.state.facts.series!.passed).toEqual([]);
 });
 
 test('a failure is replayed although its variant has changed', async () => {
@@ -270,7 +282,10 @@ test('a failure whose replay passes gets follow-ups, with its size and kinds of 
       return 'lost';
     },
   });
-  const { run, specs, name } = await night({ runs: 400 });
+  // Another bug fails every later run of that scenario.
+  const fails = ({ seed, nemeses }: TestSpec) =>
+    seed !== failed!.seed && nemeses[0]?.name === 'churn' ? 'duplicated' : undefined;
+  const { run, specs, name } = await night({ runs: 400, fails });
   const lines = readFileSync(join(store.folder, 'campaigns', name, 'runs.jsonl'), 'utf8')
     .trim()
     .split('\n');

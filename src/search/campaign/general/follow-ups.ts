@@ -24,14 +24,14 @@ export class FollowUps {
     this.failures.set(keyOf(origin.inputs), { ...origin, followUps: 0 });
   }
 
-  /** Counts a run. After a failing follow-up, further follow-ups would mostly repeat its failure. */
-  add({ parts, valid }: RunSummary): void {
+  /** Counts a run. A failing follow-up does not end the others, because it may have shown another bug. */
+  add({ parts }: RunSummary): void {
     if (!parts?.isFollowUp) return;
     const key = keyOf(parts.inputs!);
     const failure = this.failures.get(key);
     if (failure === undefined) return;
     const followUps = failure.followUps + 1;
-    if (valid === false || followUps >= MAX_FOLLOW_UPS) this.failures.delete(key);
+    if (followUps >= MAX_FOLLOW_UPS) this.failures.delete(key);
     else this.failures.set(key, { ...failure, followUps });
   }
 }

@@ -44,7 +44,7 @@ export class Series {
 
   /** Undefined for the first campaign. */
   factsOf(
-    { novelty, draws, plan, coverage, specs }: Tally,
+    { novelty, draws, plan, coverage, specs, findings }: Tally,
     { passed }: EarlierFailures,
   ): SeriesFacts | undefined {
     const { earlier } = this;
@@ -61,7 +61,7 @@ export class Series {
       runs: novelty.runs,
       growth: novelty.growth,
       rarest: rarest && { fault: rarest.fault.name, runs: rarest.runs },
-      passed,
+      passed: passed.filter((id) => !findings.of(id)),
       closedGaps: coverage
         .gaps()
         .filter(isClosed)
