@@ -10,10 +10,12 @@ import { parseArgs, promisify } from 'node:util';
 import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
 import { ROOT } from '../as-user.ts';
 import { commandIn } from '../known-bugs/search.ts';
+import { saveUnlabelled } from '../known-bugs/unlabelled.ts';
 import { runDirected } from './directed.ts';
 import type { Measurement } from './measure.ts';
 import { runNights } from './nights/nights.ts';
 import { CACHE, prepare, upgradeArguments } from './prepare.ts';
+import { untriagedIn } from './real/results.ts';
 import { type Row, selectRows, trialsOf } from './sets.ts';
 import { describeJudgement, describeResult, type Result, summarize } from './summary.ts';
 
@@ -156,6 +158,8 @@ async function runJobs(jobs: readonly Job[], cores: readonly number[], reuses: b
         const result = { ...(JSON.parse(readFileSync(file, 'utf8')) as Measurement), row, checkout, seed };
         results.set(job, result);
         console.log(`${label}: ${describeResult(result)}`);
+        for (const { run } of [...result.others, ...untriagedIn(result)])
+          console.log(`    saved ${saveUnlabelled(result.store!, run, `clusters ${row.name}`)}`);
       } catch (error) {
         console.error(`${label}: ${(error as Error).message}`);
       }

@@ -8,30 +8,33 @@
 // Finished campaigns are kept in --results, so an interrupted benchmark resumes with the campaign that it was running.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join, parse, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
 import { registry } from '../../src/run/registry.ts';
 import { writeAtomically } from '../../src/store/atomic-write.ts';
 import { ROOT } from '../as-user.ts';
-import { writeResults } from '../result-file.ts';
+
 import { EVALUATION_ROWS } from './evaluation.ts';
 import { installMutant, MUTANTS, type Mutant } from './mutants.ts';
 import { NATIVE_ROWS } from './native-rows.ts';
 import {
   controlOutcome,
+  type Failure,
   type Find,
   findIn,
   mutantOutcome,
   outcomeOf,
   type RowOutcome,
   type Search,
+  unlabelledIn,
 } from './outcome.ts';
 import { type Data, numbered, ROWS, type Row, type Subject } from './rows.ts';
 import { replayedOutput, replays, search, trialsIn } from './search.ts';
 import { SECOND_EVALUATION_ROWS } from './second-evaluation.ts';
 import { THIRD_EVALUATION_ROWS } from './third-evaluation.ts';
+import { saveUnlabelled } from './unlabelled.ts';
 import { install } from './versions.ts';
 
 /** Distance between the first seeds of two starts. */
@@ -77,15 +80,15 @@ if (flags.fresh) rmSync(results, { recursive: true, force: true });
 mkdirSync(results, { recursive: true });
 
 const searched = new Map<string, Search>();
-/** The header and the result of each bug or mutant. */
-const table: string[][] = [];
+/** The saved specs of the failures that match no bug. */
+const unlabelled = new Set<string>();
 
 console.log(`${budget} s of CPU time per campaign, ${starts} start${starts === 1 ? '' : 's'}\n`);
 if (flags.set === 'mutants') await measureMutants(selected(MUTANTS));
-else await measureRows(selected(await rowsOf(flags.set)));
+else await measureRows(await rowsOf(flags.set));
 printRates();
-if (flags.rows === undefined && !flags.focus && checkout === resolve(ROOT))
-  writeResults('known-bugs', table, `known-bugs-${parse(flags.set).name}`);
+if (unlabelled.size > 0)
+  console.log(['\nfailures that match no bug of the set:', ...unlabelled].join('\n  '));
 
 /** The rows of a built-in set, or of a module that exports them as `DATA`. */
 async function rowsOf(set: string): Promise<readonly Row[]> {
@@ -100,8 +103,15 @@ async function rowsOf(set: string): Promise<readonly Row[]> {
 
 function addRow(cells: readonly (string | number)[]): void {
   console.log(`| ${cells.join(' | ')} |`);
-  if (table.length === 0) console.log(`|${'---|'.repeat(cells.length)}`);
-  table.push(cells.map(String));
+}
+
+function addHeader(cells: readonly string[]): void {
+  addRow(cells);
+  console.log(`|${'---|'.repeat(cells.length)}`);
+}
+
+function save({ store }: Search, failures: readonly Failure[]): void {
+  for (const { run } of failures) unlabelled.add(saveUnlabelled(store, run, `known-bugs --set ${flags.set}`));
 }
 
 function printRates(): void {
@@ -112,10 +122,12 @@ function printRates(): void {
   }
 }
 
-async function measureRows(rows: readonly Row[]): Promise<void> {
-  addRow(['row', 'bug', 'version', 'result', 'starts', 'CPU time', 'anomaly', 'replay', 'control']);
+async function measureRows(set: readonly Row[]): Promise<void> {
+  const rows = selected(set);
+  addHeader(['row', 'bug', 'version', 'result', 'starts', 'CPU time', 'anomaly', 'replay', 'control']);
   let found = 0;
   for (const row of rows) {
+    const before = new Set(searched.keys());
     const cells = await measure(row, rows).catch((error: Error) => [
       `not run: ${error.message.split('\n')[0]}`,
       '',
@@ -126,12 +138,15 @@ async function measureRows(rows: readonly Row[]): Promise<void> {
     ]);
     if (cells[0] === 'found' && cells[4] === 'same' && !/^(fails|inconclusive)/.test(cells[5]!)) found++;
     addRow([row.number, row.bug, row.affected.version.number, ...cells]);
+    const signatures = set.filter(({ system }) => system === row.system).map(({ signature }) => signature);
+    for (const one of searched.values().filter(({ store }) => !before.has(store)))
+      save(one, unlabelledIn(one, signatures, outputOf));
   }
   console.log(`\n${found} of ${rows.length} found and replayed, without a failing control`);
 }
 
 async function measureMutants(mutants: readonly Mutant[]): Promise<void> {
-  addRow(['row', 'server', 'omitted sync', 'result', 'starts', 'CPU time', 'anomaly', 'replay']);
+  addHeader(['row', 'server', 'omitted sync', 'result', 'starts', 'CPU time', 'anomaly', 'replay']);
   let noticed = 0;
   for (const mutant of mutants) {
     const cells = await measureMutant(mutant).catch((error: Error) => [
@@ -154,6 +169,9 @@ async function measureMutant({ server, target }: Mutant): Promise<string[]> {
     return campaigns(basename(version), args, isEnough);
   };
   const unmutated = await searchesWith(null, () => false);
+  const isUndocumented = (failure: Failure) =>
+    failure.anomalies.some((shown) => !server.isDocumented?.(failure, shown));
+  for (const one of unmutated) save(one, one.failures.filter(isUndocumented));
   const outcomeIn = (searches: Search[]) => mutantOutcome(searches, unmutated, budget, server.isDocumented);
   return cellsOf(outcomeIn(await searchesWith(target, (one) => outcomeIn([one]).finds > 0)));
 }

@@ -152,3 +152,16 @@ export function controlOutcome(
   const kinds = [...new Set(anomalies.map(kindOf))];
   return kinds.length === 0 ? 'holds' : `holds, but reports ${kinds.join(', ')}`;
 }
+
+/** The failures of a campaign that match none of these signatures, at any time. */
+export function unlabelledIn(
+  search: Search,
+  signatures: readonly Signature[],
+  outputOf?: OutputOf,
+): Failure[] {
+  return search.failures.filter((failure) =>
+    signatures.every(
+      (signature) => !findIn({ ...search, failures: [failure] }, signature, Infinity, outputOf),
+    ),
+  );
+}

@@ -98,7 +98,7 @@ export function replays(checkout: string, { store, run }: Find): boolean {
 }
 
 /** The sites of all tables in a store, which an earlier release may have written. */
-export function sitesIn(store: string): StoredSite[] {
+function sitesIn(store: string): StoredSite[] {
   return globSync(`{,${LEARNED}/}sites/*.json`, { cwd: store }).flatMap((file) =>
     Object.values(new SiteFile(store, basename(file, '.json')).read()),
   );

@@ -8,10 +8,10 @@ import { parseDocument } from 'yaml';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
 import { ROOT } from '../as-user.ts';
-import { type Find, findIn, outcomeOf } from '../known-bugs/outcome.ts';
+import { type Find, findIn, outcomeOf, unlabelledIn } from '../known-bugs/outcome.ts';
 import { commandIn, replays, search } from '../known-bugs/search.ts';
+import { saveUnlabelled } from '../known-bugs/unlabelled.ts';
 import { install, type Version } from '../known-bugs/versions.ts';
-import { writeResults } from '../result-file.ts';
 import { BUGS, type Bug } from './bugs.ts';
 
 const { values: flags, positionals: systems } = parseArgs({
@@ -31,7 +31,7 @@ const unknown = systems.find((system) => !known.includes(system));
 if (unknown !== undefined) throw new Error(`unknown system "${unknown}"; choose from ${known.join(', ')}`);
 
 const header = ['bug', 'version', 'result', 'CPU time', 'runs', 'anomaly', 'replay', 'control'];
-const table = [header];
+
 console.log(`| ${header.join(' | ')} |\n|${'---|'.repeat(header.length)}`);
 for (const bug of BUGS.filter(({ system }) => systems.length === 0 || systems.includes(system))) {
   const { cells, isSuccess } = await measure(bug).catch((error: Error) => ({
@@ -44,10 +44,9 @@ for (const bug of BUGS.filter(({ system }) => systems.length === 0 || systems.in
     ...cells,
   ];
   console.log(`| ${row.join(' | ')} |`);
-  table.push(row);
+
   if (!isSuccess) process.exitCode = 1;
 }
-if (systems.length === 0) writeResults('operations', table);
 
 async function measure({
   system,
@@ -65,6 +64,8 @@ async function measure({
     budget,
     isEnough: (partial) => findIn(partial, signature, budget) !== undefined,
   });
+  for (const { run } of unlabelledIn(campaign, [signature]))
+    console.error(`another failure: ${saveUnlabelled(campaign.store, run, `operations ${system}`)}`);
   const { result, find } = outcomeOf([campaign], signature, budget);
   const cells = [result, `${Math.round(campaign.seconds)} s`, String(campaign.runs)];
   if (find === undefined) return { cells, isSuccess: false };

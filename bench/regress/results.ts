@@ -1,26 +1,23 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { table } from '../../src/report/layout.ts';
 import { ROOT } from '../as-user.ts';
-import { writeResults } from '../result-file.ts';
+
 import { HALVES } from './mutants.ts';
 
-const COLUMNS = ['mutant', 'step', 'result', 'runs', 'seconds', 'detail'] as const;
+/** An interrupted benchmark resumes from this file. */
+const FILE = join(ROOT, '.momus/regress-benchmark.json');
 
 /** One command of the benchmark. `step` is `save`, `fix` or the name of an edit, and `seconds` is its CPU time. */
-export type Result = Readonly<Record<(typeof COLUMNS)[number], string>>;
+export type Result = Readonly<Record<'mutant' | 'step' | 'result' | 'runs' | 'seconds' | 'detail', string>>;
 
 export function readResults(): Result[] {
-  const file = join(ROOT, 'bench/results/regress.tsv');
-  const lines = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : [];
-  return lines
-    .filter((line) => !line.startsWith('#'))
-    .slice(1)
-    .map((line) => Object.fromEntries(line.split('\t').map((cell, i) => [COLUMNS[i], cell])));
+  return existsSync(FILE) ? JSON.parse(readFileSync(FILE, 'utf8')) : [];
 }
 
 export function storeResults(results: readonly Result[]): void {
-  writeResults('regress', [COLUMNS, ...results.map((result) => COLUMNS.map((name) => result[name] ?? ''))]);
+  mkdirSync(dirname(FILE), { recursive: true });
+  writeFileSync(FILE, JSON.stringify(results));
 }
 
 export function summarize(results: readonly Result[]): string {

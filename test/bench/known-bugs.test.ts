@@ -6,9 +6,18 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { EVALUATION_ROWS } from '../../bench/known-bugs/evaluation.ts';
-import { controlOutcome, mutantOutcome, outcomeOf, type Search } from '../../bench/known-bugs/outcome.ts';
+import {
+  controlOutcome,
+  mutantOutcome,
+  outcomeOf,
+  type Search,
+  unlabelledIn,
+} from '../../bench/known-bugs/outcome.ts';
 import { ROWS } from '../../bench/known-bugs/rows.ts';
+import { saveUnlabelled } from '../../bench/known-bugs/unlabelled.ts';
+import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import { ETCD, TRACING } from '../suite/requirements.ts';
+import { project } from '../worlds/node/project.ts';
 
 const SIGNATURE = { anomaly: /^lost/, faults: [/kill/] };
 
@@ -93,3 +102,11 @@ test.runIf(canRun)(
     expect((await bench()).stdout).toBe(stdout);
   },
 );
+
+test('the spec of a failure that matches no signature is saved, however late it came', () => {
+  expect(unlabelledIn(searchWith(900), [{ anomaly: /^stale/ }, SIGNATURE])).toEqual([]);
+  const [failure] = unlabelledIn(searchWith(900, 'crashed: no log'), [SIGNATURE]);
+  const store = project({ 'runs/r/spec.yaml': 'system: etcd\nseed: 7\n' });
+  const file = saveUnlabelled(store, failure!.run, 'known-bugs', join(store, 'saved'));
+  expect(readSpecFile(file).data).toMatchObject({ system: 'etcd', seed: 7 });
+});

@@ -6,7 +6,7 @@ import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Branch, RandomStream, Seed } from '../../core/world/random.ts';
 import { NO_STEERING, type Steering } from '../../core/world/steering.ts';
 
-// These values found the most bugs per CPU second in `npm run bench -- finding`. Lists are sampled uniformly, so a repeated
+// These values found the most bugs per CPU second on the seeded bugs. Lists are sampled uniformly, so a repeated
 // entry is more likely.
 
 /** Run lengths, as a fraction of the time limit with a minimum. A seed that exposes a bug usually does so early. */
