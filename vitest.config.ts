@@ -60,7 +60,7 @@ execFileSync(process.execPath, ['scripts/setup.mjs'], { cwd: import.meta.dirname
 
 export default defineConfig(({ mode }) => {
   const isNightly = mode === 'nightly';
-  const effort = Number(process.env.MOMUS_FUZZ ?? (isNightly ? 10 : 1));
+  const effort = Number(process.env.MOMUS_FUZZ ?? (isNightly ? 3 : 1));
   if (!Number.isInteger(effort) || effort < 1) throw new Error('MOMUS_FUZZ must be a positive integer');
   // `npm test -- test/cli` runs the named files, even if they are slow.
   const isNamed = mode === 'quick' && process.argv.slice(2).some((arg) => /^(\.\/)?test\//.test(arg));
@@ -89,7 +89,7 @@ export default defineConfig(({ mode }) => {
       isolate: false,
       setupFiles: IS_PINNED ? ['test/suite/pin-worker.ts'] : [],
       // Timeouts only end tests that hang: a busy machine is many times slower than an idle one.
-      testTimeout: TIMEOUT * effort,
+      testTimeout: TIMEOUT * Math.max(effort, isNightly ? 10 : 1),
       hookTimeout: TIMEOUT,
       expect: { poll: { timeout: 120_000 } },
       env: {

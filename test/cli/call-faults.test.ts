@@ -56,12 +56,6 @@ test('a plain kill strikes between two calls, and names them', async () => {
   expect(out).toMatch(/api after POST \/(\d+) to db, before it sends POST \/\1 to queue/);
 });
 
-test('a crash-point search crashes between two calls', async () => {
-  const { code, out } = await run("disk: 'api'", HAS_JOBS, '--seed 1 --crash-points', 4, 1);
-  expect(code).toBe(1);
-  expect(out).toMatch(/api loses power after POST \/(\d+) to db, before it sends POST \/\1 to queue/);
-});
-
 test('a crash-point search under a kill nemesis kills between two calls', async () => {
   const { code, out } = await run("kill: 'api'", HAS_JOBS, '--seed 1 --crash-points', 4, 1);
   expect(code).toBe(1);

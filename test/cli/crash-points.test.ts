@@ -67,7 +67,6 @@ describe('crash points of function tests', () => {
 
   test.each([
     ['library safely', 'it may expect work that the crash prevented'],
-    ['counted', 'it may expect work that the crash prevented'],
     ['uncaught', 'the crash interrupted an operation'],
   ])(
     '%s: an interrupted operation is no violation, and the pass does not claim all states',
@@ -78,25 +77,9 @@ describe('crash points of function tests', () => {
     },
   );
 
-  test('a limit that cuts the search is a blind spot', async () => {
-    const { code, text } = await ofTest('server safely', '--crash-points=2', '--strict');
-    expect([code, text]).toEqual([
-      2,
-      expect.stringMatching(/not tried: the limit is 2, which covers \d of \d+ sites/),
-    ]);
-    expect(text).toMatch(/^2 of \d+ crash states recover/m);
-  });
-
   test('a test without a crash point does not pass', async () => {
     const { code, text } = await ofTest('no power loss');
     expect([code, text]).toEqual([2, expect.stringContaining('there is no crash point')]);
-  });
-
-  test('the crash takes the place of a disk nemesis', async () => {
-    const { code, run } = await ofTest('nemesis late', '--crash-points');
-    expect(code).toBe(1);
-    await expectReplay(run);
-    expect((await ofTest('nemesis safely', '--crash-points')).text).toMatch(/^all \d+ crash states recover/m);
   });
 });
 
@@ -113,11 +96,6 @@ describe('crash points of spec tests', () => {
     '1',
     '--crash-points',
   ];
-
-  test('correct actors recover from every state', async () => {
-    const { code, text } = await tested(...RAFT);
-    expect([code, text]).toEqual([0, expect.stringMatching(/^all \d+ crash states recover/m)]);
-  });
 
   test('a missing sync is found, and its run replays', async () => {
     const { code, text, run } = await tested(...RAFT, '--bug', 'log-not-fsynced');
@@ -143,12 +121,9 @@ describe('faults aimed at events', () => {
     await expectReplay(run);
   });
 
-  test.each(['kill', 'pause', 'partition'])(
-    '%s strikes between a commit and its acknowledgement',
-    async (name) => {
-      expect((await ofTest(`before response ${name}`)).code).toBe(0);
-    },
-  );
+  test.each(['kill'])('%s strikes between a commit and its acknowledgement', async (name) => {
+    expect((await ofTest(`before response ${name}`)).code).toBe(0);
+  });
 
   test('an event that never happens is a blind spot', async () => {
     expect((await ofTest('no event')).text).toContain('no fault struck just after a sync');

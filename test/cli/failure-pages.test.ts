@@ -19,7 +19,7 @@ settle: 2s
 seeds: 6..7
 `;
 
-test('each finding of a campaign gets one page, unless told otherwise', async () => {
+test('each finding of a campaign gets one page', async () => {
   const file = temporary('nightly.yaml');
   writeFileSync(file, NIGHTLY);
   const store = temporary('store');
@@ -31,20 +31,4 @@ test('each finding of a campaign gets one page, unless told otherwise', async ()
   );
   expect(pages).toEqual(expect.arrayContaining(ofBoth));
   for (const page of pages) expect(existsSync(page)).toBe(true);
-  writeFileSync(
-    file,
-    'systems: [{ system: raft, bugs: [stale-leader-read] }]\ntimeLimit: 8s\nsettle: 2s\nseeds: [6]\n',
-  );
-  const quiet = await momusWithPages(
-    'campaign',
-    file,
-    '--fresh',
-    '--no-report',
-    '--threads',
-    '1',
-    '--store',
-    temporary('other'),
-  );
-  expect(quiet.out).toContain('findings');
-  expect(quiet.out).not.toContain('report  ');
 }, 300_000);

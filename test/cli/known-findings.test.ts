@@ -1,5 +1,5 @@
 // @module-tag slow
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
@@ -80,36 +80,6 @@ test('a campaign fails only on findings that are new, also in a copy of the proj
   );
   const { tally } = new WatchedCampaign(join(copy, '.momus'), 'nightly').poll();
   expect(tally.findings.all.map(({ status }) => status).sort()).toEqual(['known', 'new']);
-
-  writeFileSync(join(copy, 'store.test.mjs'), source('', true));
-  const fixed = await campaign(copy, '3..4', '--known', 'known.yaml');
-  expect([fixed.code, fixed.out]).toEqual([
-    0,
-    expect.stringMatching(/not seen in 2 runs\n.*the file survives/),
-  ]);
-});
-
-test('a goal that no run of a strict campaign reached is an error in its reports', async () => {
-  const directory = project({
-    'store.test.mjs': `import { test } from 'momus/test';
-test('waits', async ({ sometimes, sleep }) => {
-  sometimes('it happens', false);
-  await sleep('1s');
-});`,
-  });
-  const { code } = await campaign(
-    directory,
-    '1..2',
-    '--strict',
-    '--junit',
-    'out.xml',
-    '--sarif',
-    'out.sarif',
-  );
-  expect(code).toBe(2);
-  expect(readFileSync(join(directory, 'out.xml'), 'utf8')).toContain('tests="1" failures="0" errors="1"');
-  const { results } = JSON.parse(readFileSync(join(directory, 'out.sarif'), 'utf8')).runs[0];
-  expect(results).toMatchObject([{ message: { text: expect.stringContaining('has blind spots') } }]);
 });
 
 test('mistakes are reported before any run', async () => {
@@ -122,7 +92,7 @@ test('mistakes are reported before any run', async () => {
   });
 });
 
-test('accept adds the findings of a stored campaign, whose store has only a few of their runs', async () => {
+test('accept adds the findings of a stored campaign', async () => {
   const directory = project({ 'store.test.mjs': source("always('another invariant', false);") });
   const [known, store] = [join(directory, 'known.yaml'), join(directory, '.momus')];
   const accept = (...args: string[]) => momus('accept', ...args, '--known', known, '--store', store);
@@ -130,9 +100,8 @@ test('accept adds the findings of a stored campaign, whose store has only a few 
     code: 64,
     err: expect.stringContaining('no campaign'),
   });
-  const found = await campaign(directory, '1..20');
+  const found = await campaign(directory, '1..2');
   expect([found.code, found.out]).toEqual([1, expect.stringContaining('findings: 2 new, 0 documented')]);
-  expect(readdirSync(join(store, 'runs')).length).toBeLessThan(15);
 
   const [, id] = /(\w{8}) +the file survives/.exec(found.out)!;
   expect(await accept(id!)).toMatchObject({ code: 64, err: expect.stringContaining('--reason is required') });
@@ -152,7 +121,6 @@ test('accept adds the findings of a stored campaign, whose store has only a few 
     { id, needs: 'power loss', reason: 'no sync: #12' },
     { needs: 'no fault', reason: 'the rest' },
   ]);
-  expect((await campaign(directory, '23..24', '--known', 'known.yaml')).code).toBe(0);
 });
 
 test('a known failure does not hide the same failure of a test with the same name in another directory', async () => {

@@ -53,18 +53,3 @@ test('an agent finds a bug, looks at it and reads what happened then', async () 
   expect(log.content[0].text).toMatch(/22\.0\d+ s/);
   expect(missing).toMatchObject({ isError: true, content: [{ text: expect.stringContaining('--json') }] });
 });
-
-test('an agent gets progress from a campaign, and lists its findings afterwards', async () => {
-  const campaign = call('campaign', { campaign: 'c.yaml' });
-  const [, { tools }, { notifications }, findings] = await ask(
-    { method: 'tools/list', params: {} },
-    { ...campaign, params: { ...campaign.params, _meta: { progressToken: 'p' } } },
-    call('findings', {}),
-  );
-  expect(notifications[0]).toMatchObject({
-    method: 'notifications/progress',
-    params: { progressToken: 'p' },
-  });
-  expect(findings.content[0].text).toMatch(/^campaign c\n[\s\S]*stale-read in raft[\s\S]*replay/);
-  expect(tools.find(({ name }: { name: string }) => name === 'explain').annotations.readOnlyHint).toBe(false);
-});

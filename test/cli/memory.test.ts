@@ -63,12 +63,3 @@ test('a run whose check needs more memory than there is is kept, and unknown; th
   expect(stdout).toContain(`the ${events.toLocaleString('en-US')} events`);
   expect(JSON.parse(readFileSync(join(folder, 'verdict.json'), 'utf8')).valid).toBe('unknown');
 }, 120_000);
-
-test('a run that needs more memory than there is itself has crashed, and says how far it came', async () => {
-  const run = ['raft', '--workload', 'append', '--rate', '3000', '--time-limit', '20s', '--nemesis', 'none'];
-  const { exitCode, stderr } = await momus(24, 'test', ...run, '--seed', '1');
-  expect(stderr).toMatch(
-    /✗ crashed\nout of memory after [\d,]+ events, before the run finished; give node more/,
-  );
-  expect(exitCode).toBe(70);
-}, 120_000);

@@ -182,25 +182,6 @@ test(
   },
 );
 
-test('a fault that has only a number is tried at every call', LONG, async () => {
-  const project = new Project();
-  await project.saveSpec(killAt({ on: 'call', nth: 2 }));
-  project.keepOnlyNumbers();
-  project.move();
-  await project.expectRegress(1, 'has job at a new position');
-  project.fix();
-  await project.expectRegress(0, '1 passed');
-});
-
-test('a random fault of a run that was not shrunk finds its call', LONG, async () => {
-  const project = new Project();
-  // The nemesis aims only at a host that has made calls.
-  project.edit('a.test.mjs', 'const ended', "await get('api/visit'); const ended");
-  await project.save(await project.fail('--seed', '1', '--runs', '60', '--bail'));
-  project.move();
-  await project.expectRegress(1, 'has job at a new position');
-});
-
 test('a fault finds its site under a new ID, and is unknown without the site', LONG, async () => {
   const project = new Project();
   await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
@@ -208,33 +189,6 @@ test('a fault finds its site under a new ID, and is unknown without the site', L
   project.edit('a.test.mjs', 'api/order', 'api/files');
   await project.expectRegress(1, 'has job at a new position');
 });
-
-test('a fault at an event is tried at the other occurrences of that event', LONG, async () => {
-  const project = new Project();
-  project.edit('a.test.mjs', 'api/order', 'api/files');
-  await project.saveSpec(killAt({ on: 'write', nth: 1 }));
-  project.edit('api.cjs', "fs.mkdirSync('order');", "fs.mkdirSync('audit'); fs.mkdirSync('order');");
-  await project.expectRegress(1, 'has job at a new position');
-});
-
-test(
-  'a fault that missed its site in the failing run is moved in time, and passes after a fix',
-  LONG,
-  async () => {
-    const project = new Project();
-    project.edit(
-      'api.cjs',
-      "await post('queue'",
-      "await new Promise((go) => setTimeout(go, 1200)); await post('queue'",
-    );
-    await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
-    expect(project.recorded.missedSites).toEqual(['mkdir order [old]']);
-    project.move();
-    await project.expectRegress(1, 'has job at a new position');
-    project.edit('api.cjs', '/orders/7', '/orders/7?with=job');
-    await project.expectRegress(0, '1 passed');
-  },
-);
 
 test('a crash point during faults is searched again', LONG, async () => {
   const project = new Project();

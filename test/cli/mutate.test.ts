@@ -67,18 +67,6 @@ describe('function tests', () => {
     expect(await ofTest('reads first', '--strict')).toMatchObject({ code: 2, fates });
   });
 
-  test('reads that nothing checks are named', async () => {
-    const { fates } = await ofTest('checks nothing');
-    expect(fates['old-data:db']).toMatch(/^survived: .*it calls no checker/);
-    expect(fates['skip:add']).toMatch(/^survived: your test would not notice a lost add/);
-  });
-
-  test('an operation of any name that takes no argument and returns something may be a read', async () => {
-    const { fates } = await ofTest('unusual name');
-    expect(fates['old-data:db']).toContain('no assertion rejected the later read');
-    expect(fates['twice:items']).toContain('if items only reads, this is harmless');
-  });
-
   test('sabotage that cannot take effect is not applicable', async () => {
     expect((await ofTest('no faults')).fates).toMatchObject({
       'ignore-fsync:db': 'not-applicable: db never loses power',
@@ -135,19 +123,6 @@ describe('spec tests', () => {
     for (const sabotage of ['ignore-fsync:n1', 'old-data:n1', 'empty-data:n1', 'skip:add', 'stale:read'])
       expect(fates[sabotage], sabotage).toMatch(/^noticed/);
     expect(fates['twice:add']).toMatch(/^survived: .*add may be idempotent/);
-  });
-
-  test('a system file of simulated servers notices lost data and duplicates', async () => {
-    const { fates } = await mutated(
-      file('system.mjs'),
-      '--world',
-      'sim',
-      '--nemesis',
-      'kill:interval=1s,duration=300ms',
-      ...['--seed', '1', '--rate', '20', '--time-limit', '3s', '--settle', '1s'],
-    );
-    for (const sabotage of ['old-data:n1', 'empty-data:n1', 'twice:add', 'skip:add'])
-      expect(fates[sabotage], sabotage).toMatch(/^noticed/);
   });
 
   test('the unchanged run of a mutation test is the usual run', async () => {

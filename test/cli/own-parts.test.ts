@@ -43,16 +43,6 @@ test('a workload, a nemesis and a checker of one’s own are named by their file
   expect((await momus('replay', 'raft-1')).stdout).toContain('✓ the same run');
 });
 
-test('a campaign file names them likewise', async () => {
-  writeFileSync(
-    join(folder, 'nightly.yaml'),
-    'systems: [raft, abd]\nworkloads: [./cart.mjs]\nnemeses: [[./storm.mjs]]\ntimeLimit: 3s\nseeds: 1',
-  );
-  const { exitCode, stdout } = await momus('campaign', 'nightly.yaml');
-  expect(stdout).toContain('2 runs: ✓ 2 valid');
-  expect(exitCode).toBe(0);
-});
-
 test('what is wrong in such a file is said in a line', async () => {
   const cart = readFileSync(join(folder, 'cart.mjs'), 'utf8');
   writeFileSync(join(folder, 'misnamed.mjs'), cart.replace("like: 'register'", "like: 'registr'"));

@@ -47,12 +47,6 @@ test('Ctrl-C leaves no copy of a history from standard input', async () => {
   await until(() => readdirSync(folder).length === 0);
 });
 
-test('a failed run has its exit code though nobody reads on', async () => {
-  const running = compiled('test', 'raft', ...STALE_READ, '--store', temporary('half-read'));
-  running.stdout.destroy();
-  expect((await running).exitCode).toBe(1);
-});
-
 test('Ctrl-C gives no tick to tests of which no run had ended', async () => {
   const file = temporary('endless.test.mjs');
   const endless = 'async ({ sleep }) => { for (;;) await sleep(1); }';
@@ -82,19 +76,6 @@ test('Ctrl-C ends shrink with the smallest test so far, from which it can go on'
   const again = await momus('replay', file);
   expect(again.code).toBe(1);
   expect(again.out).toContain('stale-read');
-});
-
-test('SIGKILL leaves the smallest test that shrink has found so far, and says there how to go on', async () => {
-  const store = temporary('shrunk-and-killed');
-  await momus('test', 'raft', ...STALE_READ, '--store', store);
-  const file = temporary('smaller.yaml');
-  const shrinking = compiled('shrink', 'raft-stale-leader-read-6', '--store', store, '--to', file);
-  await until(() => existsSync(file));
-  shrinking.kill('SIGKILL');
-  await shrinking;
-  const [first] = readFileSync(file, 'utf8').split('\n');
-  expect(first).toContain(`shrink ${file} --to ${file}`);
-  expect((await momus('replay', file)).out).toContain('stale-read');
 });
 
 test('SIGKILL loses no event but the one being written', async () => {

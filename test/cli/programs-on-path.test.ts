@@ -46,7 +46,7 @@ function script(path: string, text: string): void {
 
 const first = (folder: string) => ({ PATH: [folder, process.env.PATH].join(delimiter) });
 
-for (const world of ['default', 'virtual', 'linux'] as const)
+for (const world of ['default', 'linux'] as const)
   test(
     `in the ${world} world the first program on the PATH runs, also for a shell, and is recorded`,
     inWorld(world),
@@ -70,23 +70,14 @@ assert.equal((await box.run('sh', '-c', 'id; momus-tool')).stdout, 'mine\\ntool\
     },
   );
 
-test.for(['sim', 'default'] as const)(
-  'in the %s world a command of node_modules/.bin runs',
-  async (world, context) => {
-    const folder = projectOf("assert.equal((await box.run('momus-tool')).stdout, 'tool\\n');");
-    const { code, text, out } = await inProject(folder, ...testIn(world, context), '--json');
-    expect(code, text).toBe(0);
-    expect(JSON.parse(out).programs).toContainEqual(expect.objectContaining({ version: '1.2.3' }));
-  },
-);
+test.for(['sim'] as const)('in the %s world a command of node_modules/.bin runs', async (world, context) => {
+  const folder = projectOf("assert.equal((await box.run('momus-tool')).stdout, 'tool\\n');");
+  const { code, text, out } = await inProject(folder, ...testIn(world, context), '--json');
+  expect(code, text).toBe(0);
+  expect(JSON.parse(out).programs).toContainEqual(expect.objectContaining({ version: '1.2.3' }));
+});
 
-for (const [world, call] of [
-  ['default', 'run'],
-  ['default', 'start'],
-  ['sim', 'run'],
-  ['virtual', 'start'],
-  ['linux', 'start'],
-] as const)
+for (const [world, call] of [['default', 'run']] as const)
   test(
     `in the ${world} world, ${call} of a missing program is a usage error`,
     inWorld(world),

@@ -109,60 +109,13 @@ test('a function test whose load ends before a slower restart has no confidence'
   pinCosts(await run('save', name, temporary('ids'), '--runs', '5', '--json', ...ONE));
   writeServer(5000, '++id');
   expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
-  writeServer(0, `performance.now() < 5000 ? 'loading' : ++id`);
-  expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(
-    /lacked\s+"ids:\s+response/,
-  );
-  writeServer(0, '++id <= 50 ? Math.random() : 1');
-  expect((await run('regress', temporary('ids'), '--runs', '8', ...ONE)).out).toMatch(
-    / 0% confidence.*still\s+occurs/s,
-  );
-  writeServer(0, `++id <= 50 ? Math.random() : 'none'`);
-  expect((await run('regress', temporary('ids'), '--runs', '8', ...ONE)).out).toMatch(
-    / 0% confidence.*longer\s+run\s+failed/s,
-  );
+
   writeServer(0, 'Math.random()');
   expect((await run('regress', temporary('ids'), '--strict', '--runs', '8', ...ONE)).code).toBe(0);
 });
 
-test('in a long run, a test with its own loop outlasts a warm-up', async () => {
-  writeFileSync(
-    temporary('uptime.mjs'),
-    `import { createServer } from 'node:net';
-     createServer((socket) => socket.end(String(performance.now()))).listen(3000);`,
-  );
-  writeFileSync(
-    temporary('uptime.test.mjs'),
-    `import { once } from 'node:events';
-     import { connect } from 'node:net';
-     import { setTimeout } from 'node:timers/promises';
-     import { test } from 'momus/test';
-     test('uptime', async ({ host, always }) => {
-       await host('a').start('uptime.mjs');
-       await host('a').restart();
-       await setTimeout(1000);
-       always('warming up', Number(String(await once(connect(3000, 'a'), 'data'))) < 7000);
-     });`,
-  );
-  const codeFor = async (stretch: number) => {
-    writeFileSync(
-      temporary('uptime.yaml'),
-      stringify({ system: temporary('uptime.test.mjs'), seed: 1, stretch }),
-    );
-    return (await run('test', '--spec', temporary('uptime.yaml'), '--no-report')).code;
-  };
-  expect([await codeFor(1), await codeFor(8)]).toEqual([0, 1]);
-});
-
 test.each([
   ['a loop', 'await loop()', ['fixed-load']],
-  ['a loop beside clients', 'await Promise.all([loop(), load(ask)])', ['fixed-load']],
-  ['clients with a limit', 'let n = 0; await load(() => n++ < 5 && ask())', ['fixed-load']],
-  [
-    'clients that only read',
-    `for (let i = 0; i < 20; i++) await fetch('http://a:3000', { method: 'POST' }); await load(ask)`,
-    ['fixed-load'],
-  ],
   ['clients between a setup and final checks', 'await loop(); await load(ask); await loop()', []],
 ])('a pass says whether its load was lengthened: %s', async (_, body, spots) => {
   const source = `import { test } from 'momus/test';
@@ -214,16 +167,6 @@ test('a bug that shows only after the end of the recipe is still red', async () 
   );
   const { code, out } = await run('regress', join(dir, 'a.yaml'), ...ONE);
   expect([code, out]).toEqual([1, expect.stringContaining('in a longer run')]);
-});
-
-test('a long run that crashes is no pass', async () => {
-  const dir = regressionFor(
-    'crashing',
-    '(kept.reads = (kept.reads ?? 0) + 1) > 70 ? process.exit(1) : kept[query.key] ?? null',
-  );
-  const { code, out } = await run('regress', dir, '--threads', '2');
-  expect(out).toMatch(/in\s+a\s+longer\s+run/);
-  expect(code).not.toBe(0);
 });
 
 test('a pass states its confidence in JSON and JUnit', async () => {

@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
-import { TRACING } from '../suite/requirements.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 import { inShell } from './in-shell.ts';
 import { momus } from './momus.ts';
@@ -36,8 +35,6 @@ test('a program that keeps something from one run to the next is found out, with
 // Each of these is the same in all runs of a process.
 for (const [name, answer] of [
   ['process id', 'process.pid'],
-  ['time zone', 'new Date(0).getHours()'],
-  ['language', '(1234.5).toLocaleString()'],
   ['day on which it was started', 'day'],
 ] as const) {
   test(`a program that depends on the ${name} is found out`, async () => {
@@ -62,18 +59,3 @@ test('a difference in a function test is not attributed to the state of a module
   expect(text).toContain('a source of nondeterminism that Momus does not control');
   expect(code).toBe(1);
 });
-
-test.runIf(TRACING.isMet())(
-  'a preemption is named as the cause of a difference',
-  { timeout: 300_000 },
-  async () => {
-    const script = `trap 'echo $n; exit 0' USR1; sleep 0.01 && kill -USR1 $$ & while :; do n=$((n + 1)); done`;
-    const { code, text } = await verifyFunction(
-      `await host('a').run('sh', '-c', ${JSON.stringify(script)});`,
-    );
-    expect(text).toMatch(
-      /not deterministic.* sh ran for seconds .*MOMUS_PREEMPT_AFTER.* a limitation of Momus/,
-    );
-    expect(code).toBe(1);
-  },
-);

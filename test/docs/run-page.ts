@@ -41,21 +41,15 @@ export function testPages({ needRoot }: { readonly needRoot: boolean }): void {
   }
 }
 
-/** Other tests run the commands of these pages on each commit. */
-const NIGHTLY_PAGES = [
-  'skills/momus/SKILL.md',
-  'docs/guided-search.md',
-  'docs/invariants-and-models.md',
-  'docs/write-an-algorithm.md',
-  'docs/ci-and-campaigns.md',
-];
+/** The examples of the other pages run in the nightly tier. */
+const ON_COMMIT = [README, 'docs/getting-started.md', 'docs/test-a-cluster.md'];
 
 /** Declares the test of a page. `momus` returns the directory of the package that the examples use. */
 export function testPage(page: string, momus: () => string = () => ROOT): void {
   const blocks = blocksIn(textOf(page));
   const needs = [...new Set(blocks.flatMap(needsOf))];
   const name = needs.length === 0 ? page : `${page} (needs ${needs.join(', ')})`;
-  const { tags } = nightlyUnless(!NIGHTLY_PAGES.includes(page));
+  const { tags } = nightlyUnless(ON_COMMIT.includes(page));
   if (needs.includes('root')) tags.push('needs-tun');
   test(name, { timeout: TIMEOUT, tags }, async ({ skip }) => {
     const packages = needs.flatMap((need) => /^npm:(.*)/.exec(need)?.[1] ?? []);

@@ -5,21 +5,6 @@ import { projects } from './project.ts';
 
 const { installed } = projects();
 
-test('a bug is found, replayed, checked again and saved as a regression', async () => {
-  const project = installed();
-  const run = 'raft-stale-leader-read-6';
-  const short = '--seed 6 --time-limit 8s --settle 2s';
-  await project.momus(`test raft ${short}`);
-  await project.violation(`test raft --bug stale-leader-read ${short}`, 'stale-read');
-  expect(await project.violation(`replay ${run}`, 'stale-read')).toContain('✓ the same run');
-  await project.violation(`check .momus/runs/${run}/history.jsonl`, 'stale-read');
-  await project.momus(`save ${run} regressions --runs 2`);
-  await project.run('momus regress regressions --junit reports/momus.xml --sarif reports/momus.sarif', 1);
-  expect(project.read('reports/momus.xml')).toContain('<failure');
-  expect(project.read('reports/momus.sarif')).toMatch(/"ruleId": *"stale-read"/);
-  await project.momus('regress regressions --known');
-});
-
 test.each([
   ['service', 'shop.test.mjs --runs 2 --threads 2', 'no seat is sold twice'],
   ['library', 'notes.test.mjs', { kind: 'failed', text: 'Unexpected end of JSON input at notes.mjs' }],

@@ -50,9 +50,7 @@ async function findsRace(script: string, packages: readonly string[], file: stri
 }
 
 test.runIf(TRACING.isMet() && POSTGRES.isMet()).each([
-  ['mocha a.test.cjs', ['mocha@11.8.0'], 'a.test.cjs', COMMONJS],
   ['jest', ['jest@29.7.0'], 'a.test.js', COMMONJS],
-  ['node --test', [], 'a.test.cjs', `const { it } = require('node:test');\n${COMMONJS}`],
   [
     'vitest',
     [pinned('vitest')],

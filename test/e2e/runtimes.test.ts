@@ -5,17 +5,15 @@
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
-import { GO, PYTHON, program, TRACING } from '../suite/requirements.ts';
+import { GO, program, TRACING } from '../suite/requirements.ts';
 import { projects } from './project.ts';
 
 const { installed } = projects();
 
 const RUNTIMES = {
   node: TRACING,
-  python: PYTHON,
   java: program('javac', 'default-jdk-headless'),
   go: GO,
-  perl: program('pod2man', 'perl'),
 };
 
 /** Keeps every CPU busy, and its caches cold, until the test ends. */

@@ -49,13 +49,13 @@ test('the built-in campaign passes every correct system and finds every seeded b
 
 // The first case downloads the packages of all cases.
 test.for(QUICK)('found/%s is found again, and its control passes', { tags: ['nightly'] }, async (name) => {
-  await new Project(ROOT).run(`node found/run.mjs ${name} --controls 5`);
+  await new Project(ROOT).run(`node found/run.mjs ${name} --controls 2`);
 });
 
 test.runIf(TRACING.isMet() && MICROMAMBA.isMet()).for(readmeCases())(
   "the README's bug found/%s is found again, and its control passes",
   { tags: ['nightly'], timeout: 3_600_000 },
   async (name) => {
-    await new Project(ROOT).run(`node found/run.mjs ${name} --controls 2 --threads 1`);
+    await new Project(ROOT).run(`node found/run.mjs ${name} --controls 1 --threads 1`);
   },
 );

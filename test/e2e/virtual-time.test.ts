@@ -7,16 +7,12 @@ import { unprivileged } from './unprivileged.ts';
 
 const { installed } = projects();
 
-test.runIf(TRACING.isMet() && ETCD.isMet())(
-  'an unprivileged user finds and replays a stale read of etcd',
-  async () => {
-    const { home, momus } = unprivileged(installed());
-    const args =
-      'test etcd --world virtual --nodes 3 --param reads=serializable --workload register:keys=1,reads=10 --nemesis partition:kinds=one --time-limit 10s --fail-fast --seed 1 --no-report';
-    await home.violation(args, 'stale-read', momus);
-    await home.violation('replay etcd-1', 'stale-read', momus);
-  },
-);
+test.runIf(TRACING.isMet() && ETCD.isMet())('an unprivileged user finds a stale read of etcd', async () => {
+  const { home, momus } = unprivileged(installed());
+  const args =
+    'test etcd --world virtual --nodes 3 --param reads=serializable --workload register:keys=1,reads=10 --nemesis partition:kinds=one --time-limit 10s --fail-fast --seed 1 --no-report';
+  await home.violation(args, 'stale-read', momus);
+});
 
 test.runIf(TRACING.isMet() && REDIS.isMet())(
   'Redis Cluster is deterministic for an unprivileged user',

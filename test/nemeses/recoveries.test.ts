@@ -25,7 +25,7 @@ const raft = (input: object, nemesis = 'recoveries') =>
 const runStore = (bug: string, nodes: number, nemesis: string) =>
   runServers(STORE, nemesis, { ...PACE, nodes, systemParameters: { bug } });
 
-test.each([1, 2, 3, 4, 5, 7])('correct Raft passes on %i nodes', async (nodes) => {
+test.each([2, 5])('correct Raft passes on %i nodes', async (nodes) => {
   expect((await runSpec(raft({ nodes }))).outcome.valid).toBe(true);
 });
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { SiteChooser } from '../../nemeses/shared/site-chooser.ts';
 import { TrialStreak } from '../../nemeses/shared/trial-streak.ts';

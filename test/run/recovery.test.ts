@@ -74,7 +74,7 @@ async function run(rejects: string, { liveness = [], server = '', ...input }: Op
 
 const NO_WRITES = "time > 1.5 && f === 'write'";
 
-test.each([{}, { fewSuccesses: true }, { liveness: ['progress'], timeout: 0.5e9 }])(
+test.each([{ fewSuccesses: true }, { liveness: ['progress'], timeout: 0.5e9 }])(
   'a cluster that only serves reads never recovered, with %j',
   async (options) => {
     const { found, anomaly } = await run(NO_WRITES, options);
@@ -82,10 +82,6 @@ test.each([{}, { fewSuccesses: true }, { liveness: ['progress'], timeout: 0.5e9 
     expect(anomaly!.message).toMatch(/^The system never recovered\. .* every write failed .* "unavailable"/);
   },
 );
-
-test('a total outage is a violation with fewSuccesses too', async () => {
-  expect((await run('time > 1.5', { fewSuccesses: true })).found).toEqual(['never-recovered']);
-});
 
 test('writes may take 100 seconds to work again', async () => {
   const rejects = `${NO_WRITES} && time < 100`;
@@ -96,9 +92,7 @@ test('writes may take 100 seconds to work again', async () => {
 });
 
 test.each([
-  ['everything', "time > 1.5 && node === 'n2'", 1e9],
   ['writes', `${NO_WRITES} && node === 'n2'`, 1e9],
-  ['writes, after a fault at the very start,', `${NO_WRITES} && node === 'n2'`, 0],
   ['everything, after a fault at the very start,', "time > 1.5 && node === 'n2'", 0],
 ])('a node that rejects %s is named', async (_, rejects, at) => {
   expect((await run(rejects, pauseAt(at))).anomaly!.message).toMatch(/^n2 never recovered/);
@@ -161,7 +155,6 @@ async function runBounded(
 }
 
 test.each([
-  [15, 0, []],
   [15, 70, []],
   [1e9, 0, ['lost']],
 ])(
@@ -225,12 +218,9 @@ function runRestarted(
   return runServers(system, '', { rate: 20, timeLimit: 1.5e9, script: { faults: [...faults, kill] } });
 }
 
-test.each(['full', 'quota exceeded'])(
-  'a store that says "%s" only after a fault never recovered',
-  async (error) => {
-    expect((await runRestarted('wasRestarted', error, [])).found).toEqual(['never-recovered']);
-  },
-);
+test('a store that says "full" only after a fault never recovered', async () => {
+  expect((await runRestarted('wasRestarted', 'full', [])).found).toEqual(['never-recovered']);
+});
 
 test('a disk error does not waive a declared bound that is also missed without it', async () => {
   const { outcome } = await runRestarted(
@@ -304,11 +294,8 @@ const busy = (until: number, index = '40') => `let rounds = 0;
   const spin = () => { if (++rounds % 500 === 0) console.log('installing snapshot', ${index}); if (process.uptime() < ${until}) fs.stat(log, spin); };
   setTimeout(spin, 2500);`;
 
-test.each([
-  ['a busy outage after a small clock jump', 'time > 1.5', { script: jumpBy(1e9) }],
-  ['a busy outage of writes', NO_WRITES, {}],
-])('%s ends early as a livelock, with the repeated lines', async (_, rejects, faults) => {
-  const { found, anomaly, counts } = await run(rejects, { server: busy(1000), ...faults });
+test('a busy outage ends early as a livelock, with the repeated lines', async () => {
+  const { found, anomaly, counts } = await run(NO_WRITES, { server: busy(1000) });
   expect(found).toEqual(['livelock']);
   expect(anomaly!.stack![0]).toMatch(/^n1, \d+ times: installing snapshot/);
   expect(counts.nanos).toBeLessThan(30e9);

@@ -113,7 +113,7 @@ test('a pool can be closed while its threads load their modules', async () => {
       "export * from './199.mjs'; export const runSeeds = () => new Promise(() => {});",
     );
     const worker = pathToFileURL(join(folder, 'worker.mjs'));
-    for (let delay = 0; delay < 600; delay += 40) {
+    for (let delay = 0; delay < 600; delay += 120) {
       const pool = poolOf({ worker, threads: 1 });
       const results = run(pool, [1]);
       await sleep(delay);

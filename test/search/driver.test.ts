@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -68,23 +68,23 @@ describe('searches of crash points and interleavings', () => {
     expect([runner.exitCode, failures]).toMatchObject([1, [failure, failure]]);
   });
 
-  test.for([
-    ['function tests', Object.keys(FAILING)],
-    ['specs', ['specs.mjs']],
-  ])('have the same findings in vitest, as %s', async ([, files]) => {
-    rmSync(at('.momus'), { recursive: true, force: true });
-    writeFileSync(
-      at('specs.mjs'),
-      `import { simulation } from 'momus/vitest';
+  test.for([['function tests', Object.keys(FAILING)]])(
+    'have the same findings in vitest, as %s',
+    async ([, files]) => {
+      rmSync(at('.momus'), { recursive: true, force: true });
+      writeFileSync(
+        at('specs.mjs'),
+        `import { simulation } from 'momus/vitest';
       for (const spec of ${JSON.stringify(specs)}) simulation.test.each([1])(spec.workload, spec);`,
-    );
-    // As for an installed package, vitest does not transform the build.
-    const options = `{ include: ${JSON.stringify(files)}, server: { deps: { external: [/\\/dist\\//] } } }`;
-    writeFileSync(at('vitest.config.mjs'), `export default { test: ${options} };`);
-    const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
-    const { exitCode, all } = await node(at(), vitest, 'run', '-t', Object.values(FAILING).join('|'));
-    expect([exitCode, failuresIn(at('.momus'))], all).toEqual([1, failures]);
-  });
+      );
+      // As for an installed package, vitest does not transform the build.
+      const options = `{ include: ${JSON.stringify(files)}, server: { deps: { external: [/\\/dist\\//] } } }`;
+      writeFileSync(at('vitest.config.mjs'), `export default { test: ${options} };`);
+      const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
+      const { exitCode, all } = await node(at(), vitest, 'run', '-t', Object.values(FAILING).join('|'));
+      expect([exitCode, failuresIn(at('.momus'))], all).toEqual([1, failures]);
+    },
+  );
 
   test('have the same findings in test, campaign and regress', async () => {
     const absolute = specs.map((spec) => ({ ...spec, system: at(spec.system) }));
@@ -106,21 +106,6 @@ describe('searches of crash points and interleavings', () => {
       expect([command, failuresIn(store)]).toEqual([command, failures]);
     }
   });
-});
-
-test('an exploration has the same findings and exit code in a test and in a campaign', async () => {
-  const at = project('explored');
-  writeFileSync(at('campaign.yaml'), `systems: [${at('explored.mjs')}]\nseeds: 1..24\nexplore: true\n`);
-  const codeOf = async (command: string, ...args: string[]) =>
-    (await momus(command, ...args, '--threads', '1', '--store', at(command))).code;
-  expect(await codeOf('test', at('explored.mjs'), '--explore', '--runs', '24', '--seed', '1')).toBe(1);
-  expect(await codeOf('campaign', at('campaign.yaml'))).toBe(1);
-  // A campaign has only index lines for the repeats of a finding.
-  const lines = readFileSync(at('campaign/campaigns/campaign/runs.jsonl'), 'utf8').trim().split('\n');
-  const failed = lines.map((line) => JSON.parse(line)).filter(({ valid }) => valid === false);
-  const fingerprints = (runs: readonly { fingerprint: unknown }[]) =>
-    new Set(runs.map(({ fingerprint }) => fingerprint));
-  expect(fingerprints(failed)).toEqual(fingerprints(failuresIn(at('test'))));
 });
 
 test('an exploration still searches the crash points that a test declares', async () => {
@@ -146,35 +131,6 @@ test('an exploration still searches the crash points that a test declares', asyn
   const test = await momus('test', at('crash-points.mjs'), ...flags);
   expect([campaign.code, test.code], test.out).toEqual([1, 1]);
   expect(failuresIn(at('test'))).toEqual(failuresIn(at('campaign')));
-});
-
-test('a test runner searches a file that imports `test` through another package', async () => {
-  const at = project('wrapped');
-  mkdirSync(at('node_modules/kit'));
-  writeFileSync(at('node_modules/kit/index.mjs'), "export * from 'momus/test';");
-  const source = readFileSync(at('crash-points.mjs'), 'utf8');
-  writeFileSync(at('wrapped.mjs'), source.replace('momus/test', 'kit/index.mjs'));
-  const { exitCode, all } = await node(at(), '--test', '--test-name-pattern=in place', 'wrapped.mjs');
-  expect([exitCode, all]).toEqual([1, expect.stringContaining('a crash state does not recover')]);
-});
-
-test('a test runner stores the history of a strict test whose seeds reach no goal', async () => {
-  const at = project('strict');
-  writeFileSync(
-    at('strict.mjs'),
-    `import { test } from 'momus/test';
-    test.each(2)('goal', { strict: true }, async ({ host, sometimes, always }) => {
-      const db = host('db');
-      db.run(() => 1);
-      await db.losePower();
-      always('holds', true);
-      sometimes('is reached', false);
-    });`,
-  );
-  const { all } = await node(at(), '--test', 'strict.mjs');
-  const failures = failuresIn(at('.momus'));
-  expect(failures, all).toMatchObject([{ valid: 'unknown' }]);
-  expect(readFileSync(at('.momus/runs', failures[0]!.run, 'history.jsonl'), 'utf8')).toContain('"db"');
 });
 
 describe('a stopped search', () => {

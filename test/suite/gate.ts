@@ -15,10 +15,10 @@ function changedFiles(since: string): string[] {
 }
 
 /** The total duration of the gate's files, in seconds as CI measures them. */
-const TOTAL_BUDGET = 750;
+const TOTAL_BUDGET = 450;
 
 /** The added files get at least this many seconds, however long the others take. */
-const MIN_BUDGET = 250;
+const MIN_BUDGET = 90;
 
 /** The slow files that the gate runs, and the related ones that exceed its budget. Both lists start with the most relevant. */
 export interface Selection {

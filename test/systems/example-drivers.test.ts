@@ -47,10 +47,10 @@ function runWith(newClient: string) {
 const shell = (script: string) => `programClient(${JSON.stringify(['sh', '-c', script])})`;
 
 describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))('Redis', () => {
-  test.each(['python', 'go'])('a driver in %s passes, and replays', async (language) => {
+  test('a driver in Go passes, and replays', { tags: ['nightly'] }, async () => {
     const cwd = examples();
-    if (language === 'go') execFileSync('go', ['build', 'driver.go'], { cwd });
-    await expectValidAndDeterministic(join(cwd, 'redis.mjs'), { systemParameters: { language } });
+    execFileSync('go', ['build', 'driver.go'], { cwd });
+    await expectValidAndDeterministic(join(cwd, 'redis.mjs'), { systemParameters: { language: 'go' } });
   });
 
   test('a nemesis of the general campaign finds the duplicate of a retry, and passes without the retry', async () => {
@@ -105,7 +105,7 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
 
 test.runIf(
   [TRACING, program('javac'), program('/usr/share/zookeeper/bin/zkServer.sh')].every(({ isMet }) => isMet()),
-)("ZooKeeper's Java client passes against a cluster, and replays", async () => {
+)("ZooKeeper's Java client passes against a cluster, and replays", { tags: ['nightly'] }, async () => {
   const cwd = examples();
   execFileSync('javac', ['-proc:none', '-cp', '/usr/share/java/*', 'Driver.java'], { cwd });
   await expectValidAndDeterministic(join(cwd, 'zookeeper.mjs'), { timeLimit: 4 * SECOND });

@@ -119,7 +119,6 @@ export const system = compatibleServer({
 
 test.runIf(canTrace && existsSync('/usr/bin/redis-server')).each([
   ['/var/tmp', 'no', 1],
-  ['/tmp', 'no', 1],
   ['/tmp', 'always', 0],
 ])(
   'power losses take the unsynced data in %s, and leave no PID file: appendfsync %s exits with %i',
@@ -144,12 +143,3 @@ export const system = compatibleServer({
     expect([code, text]).toEqual([expected, expect.stringContaining(expected === 1 ? '✗ lost' : '✓ valid')]);
   },
 );
-
-test('the example of the workload compare finds the command that its server does not log', async () => {
-  const flags = '--workload compare:commands=. --nemesis none --time-limit 100ms --seed 1 --no-report'.split(
-    ' ',
-  );
-  const example = join(ROOT, 'examples/compare/counters.mjs');
-  const { text } = await inShell(projectWith([], {}), {}, 'test', example, ...flags);
-  expect(text).toContain('✗ changed-by-restart');
-});

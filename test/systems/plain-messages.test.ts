@@ -18,7 +18,7 @@ test.each(PROGRAMS.map((system) => [system.name, system] as const))(
   'what %s sends is plain JSON or bytes',
   async (name) => {
     const damaged: unknown[] = [];
-    const short = { timeLimit: 1e9, settle: 0.2e9 };
+    const short = { timeLimit: 1e9, settle: 0.2e9, rate: 10 };
     const resolved = resolveSpec({ ...short, system: name, seed: 3 }, registry);
     await runSpec(resolved, {
       onHappening: (happening) => {

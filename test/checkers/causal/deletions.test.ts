@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag randomized
 
 import * as fc from 'fast-check';

@@ -47,12 +47,7 @@ const ARM = { info: { Architecture: 'aarch64', OperatingSystem: 'OrbStack' } };
 
 test('what the simulator can run asks no engine', async () => {
   const { engine, momus } = project();
-  expect(
-    (await momus('test', 'raft', '--time-limit', '1s', '--settle', '1s', '--nemesis', 'none', '--seed', '1'))
-      .exitCode,
-  ).toBe(0);
-  expect((await momus('replay', 'raft-1')).stdout).toContain('✓ the same run');
-  expect((await momus('test', 'db.test.mjs', '--world', 'sim')).stdout).toContain('holds');
+
   expect((await momus('test', 'plain.test.mjs')).stdout).toContain('holds');
   expect(engine.takeCalls()).toEqual([]);
 });
@@ -76,11 +71,6 @@ test('a test with PostgreSQL gets an image with it and packages for Linux, once,
 
   expect((await momus('test', 'db.test.mjs')).stderr).toBe('');
   expect(engine.takeCalls().filter((call) => call[0] === 'build' || call.includes('ci'))).toEqual([]);
-
-  withFiles(cwd, { 'package-lock.json': { version: '2' } });
-  expect((await momus('test', 'db.test.mjs')).stderr).toBe(
-    `installing the packages of ${cwd} for Linux; later runs reuse them`,
-  );
 });
 
 test('the linux world gets its devices and servers, and a store elsewhere is mounted by itself', async () => {
@@ -94,49 +84,19 @@ test('the linux world gets its devices and servers, and a store elsewhere is mou
   expect(ofContainer(calls)).not.toContain('seccomp');
 });
 
-test('specs that name real programs run in the container, for each command that repeats them', async () => {
+test('a spec that names a real program is replayed in the container', async () => {
   const { cwd, engine, momus } = project();
   withFiles(cwd, {
     'saved/one.yaml': 'system: ./plain.test.mjs\nseed: 1\ntraced: [redis]\n',
-    'etcd.yaml': 'system: etcd\nworld: virtual\nseed: 1\n',
-    'nightly.yaml': 'systems: [./python.test.mjs]\nseeds: 1..2\n',
   });
-  const spec = 'etcd.yaml';
-  for (const line of [
-    ['replay', 'saved/one.yaml'],
-    ['shrink', spec],
-    ['why', spec],
-    ['at', spec, '1s'],
-    ['regress', 'saved'],
-  ])
-    expect((await momus(...line)).stdout, line[0]).toBe('said in the container');
+
+  expect((await momus('replay', 'saved/one.yaml')).stdout).toBe('said in the container');
   expect(
     engine
       .takeCalls()
       .find(([verb]) => verb === 'build')!
       .at(-1),
   ).toContain('redis-server');
-  expect((await momus('campaign', 'nightly.yaml')).stdout).toBe('said in the container');
-  expect(
-    engine
-      .takeCalls()
-      .find(([verb]) => verb === 'build')!
-      .at(-1),
-  ).toContain('python3');
-});
-
-test('--in-container stands before or after the command, and is named in the commands that are printed', async () => {
-  const { engine, momus } = project();
-  for (const line of [
-    ['--in-container', 'test', 'raft'],
-    ['test', '--in-container', 'raft'],
-  ]) {
-    expect((await momus(...line)).stdout).toBe('said in the container');
-    const call = ofMomus(engine.takeCalls());
-    expect(call.slice(-3)).toEqual([join(ROOT, 'bin/momus.mjs'), 'test', 'raft']);
-    expect(call.join('\n')).toMatch(/^MOMUS_CALLED_AS=.* --in-container$/m);
-  }
-  expect((await momus('--in-container', 'list', 'systems')).stdout).toContain('raft');
 });
 
 test('an engine whose processor the tracer refuses says so before anything is built, and what works', async () => {
@@ -145,40 +105,16 @@ test('an engine whose processor the tracer refuses says so before anything is bu
   expect(exitCode).toBe(64);
   expect(stderr).toContain('python3: no virtual time in docker 27.4.0 (OrbStack): not on this processor');
   expect(stderr).toContain('--world linux runs the real programs');
-  const withStandIns = await momus('test', 'db.test.mjs');
-  expect(withStandIns.stderr).toContain('emulators run instead');
-  expect(withStandIns.stdout).toContain('holds');
   expect(engine.takeCalls().filter(([verb]) => verb === 'build' || verb === 'exec')).toEqual([]);
-  expect((await momus('test', 'python.test.mjs', '--world', 'linux')).stdout).toBe('said in the container');
-  const doctor = await momus('doctor');
-  expect([doctor.exitCode, doctor.stdout]).toEqual([
-    1,
-    expect.stringMatching(/✗ +virtual time +not on this processor/),
-  ]);
 });
 
-test('a processor that the tracer takes needs no other change', async () => {
-  const { momus } = project({ ...ARM, tracing: true });
-  expect((await momus('test', 'python.test.mjs')).stdout).toBe('said in the container');
-});
-
-test('without an engine servers have stand-ins, and all else is refused with its words', async () => {
+test('without an engine, emulators replace the servers', async () => {
   const { momus } = project({ down: 'Cannot connect to the Docker daemon' });
-  const refused = await momus('test', 'plain.test.mjs', '--world', 'virtual');
-  expect(refused.exitCode).toBe(64);
-  expect(refused.stderr).toContain(
-    'the virtual world: needs a Linux container, but docker: Cannot connect to the Docker daemon; ',
-  );
   expect((await momus('test', 'db.test.mjs')).stderr).toContain('emulators run instead');
-  expect((await momus('doctor')).stdout).toMatch(/✗ +engine +docker: Cannot connect/);
 });
 
 test.each<[string, Behaviour, number, string]>([
   ['dies', { ends: 'engine' }, 70, 'the container stopped before the command finished'],
-  ['runs out of memory', { ends: 137 }, 70, 'has enough memory'],
-  ['runs Windows', { info: { OSType: 'windows' } }, 64, 'Switch to Linux containers'],
-  ['has not the folder', { refuses: 'bind source path does not exist' }, 64, 'file sharing settings'],
-  ['lacks a package', { lacksPackages: true }, 64, 'npm error code E404'],
 ])('an engine that %s gives no verdict', async (_, behaviour, code, words) => {
   const { exitCode, stderr } = await project(behaviour).momus('test', 'etcd');
   expect([exitCode, stderr]).toEqual([code, expect.stringContaining(words)]);

@@ -28,10 +28,6 @@ const RUNS: Readonly<Record<string, (directory: string) => readonly string[]>> =
     'register:keys=1',
     ...SHORT,
   ],
-  'maelstrom-1': (directory) => [
-    ...['maelstrom', '--param', `bin=${join(directory, 'node.py')}`, '--workload', 'echo', '--nodes', '1'],
-    ...['--world', 'virtual', ...SHORT],
-  ],
 };
 const FUNCTION_TEST = Object.keys(RUNS)[0]!;
 

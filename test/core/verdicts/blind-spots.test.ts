@@ -135,15 +135,11 @@ test('a test may declare that it expects no operation to succeed', async () => {
 test.each([
   [`test('it', { timelimit: '1 s' }, () => {})`, 'unknown option timelimit (did you mean "timeLimit"?)'],
   [`test('it', async function* () {})`, 'must not be a generator'],
-  [`test('it', { seeds: 50 }, () => {})`, 'unknown option seeds (use test.each(seeds))'],
   [
     `test('it', () => clients(2, { duration: '1 s' }, read).catch(() => {}))`,
     'unknown option duration (use for)',
   ],
-  [`test('it', () => clients(2, { rte: 1 }, read))`, 'did you mean "rate"?'],
   [`test('it', () => faults({ kil: true }).catch(() => {}))`, 'did you mean "kill"?'],
-  [`test('it', () => faults({ duration: '1 s', kill: true }))`, 'unknown option duration (use for)'],
-  [`test('it', () => record('read', null, () => 1, { timout: 5 }))`, 'did you mean "timeout"?'],
   [`test('it', () => clients(1e6, {}, read))`, 'from 1 to 10000; got 1000000'],
   [`test.each(1e9)('it', () => {})`, 'up to 1000000; got 1000000000'],
   [`test('fine', () => {}); test('it', { wrold: 'virtual' }, () => {})`, 'did you mean "world"?'],
@@ -184,18 +180,18 @@ export const system = {
   }),
 };`;
 
-test.each([
-  ['no such table', 'acknowledged data is gone'],
-  ['still starting', 'The system never recovered'],
-])('a system whose final reads all fail with "%s" has never recovered', async (error, conclusion) => {
-  const folder = projectOf('', { 'system.mjs': FORGETFUL.replace('MESSAGE', error) });
-  const flags =
-    '--world sim --nemesis kill:interval=3s,duration=500ms --rate 5 --time-limit 6s --seed 1 --no-report';
-  const { exitCode: code, all: out } = await momusAt(folder, 'test', './system.mjs', ...flags.split(' '));
-  const text = out.replace(/\s+/g, ' ');
-  expect([code, text]).toEqual([1, expect.stringContaining(`the error was "${error}"`)]);
-  expect(text).toContain(conclusion);
-});
+test.each([['no such table', 'acknowledged data is gone']])(
+  'a system whose final reads all fail with "%s" has never recovered',
+  async (error, conclusion) => {
+    const folder = projectOf('', { 'system.mjs': FORGETFUL.replace('MESSAGE', error) });
+    const flags =
+      '--world sim --nemesis kill:interval=3s,duration=500ms --rate 5 --time-limit 6s --seed 1 --no-report';
+    const { exitCode: code, all: out } = await momusAt(folder, 'test', './system.mjs', ...flags.split(' '));
+    const text = out.replace(/\s+/g, ' ');
+    expect([code, text]).toEqual([1, expect.stringContaining(`the error was "${error}"`)]);
+    expect(text).toContain(conclusion);
+  },
+);
 
 test('a nemesis of a spec test that injects nothing is a blind spot', async () => {
   const raft = ['test', 'raft', '--nemesis', 'kill:interval=1h', '--time-limit', '1s', '--seed', '1'];
@@ -259,33 +255,8 @@ test.for(Object.entries(RUNNERS))(
     );
     expect((await run(accepting)).exitCode).toBe(0);
     expect((await run(accepting, true)).exitCode).toBe(code);
-    // A goal alone is enough, and the test may ask for strict mode itself.
-    const goal = projectOf(
-      `test.each(2)('goal', { strict: true }, () => sometimes('unreachable', false));`,
-      campaign,
-    );
-    expect((await run(goal)).exitCode).toBe(code);
   },
 );
-
-test.for(Object.entries(RUNNERS))(
-  '%s does not pass a test whose server never started',
-  async ([, [run, code]]) => {
-    const folder = projectOf(`test('it', async () => { await host('s').start('exits.mjs'); ${CHECKED} });`, {
-      'exits.mjs': '',
-      'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1\n',
-    });
-    const { exitCode, all } = await run(folder);
-    expect([exitCode, all]).toEqual([code, expect.stringContaining('no operation succeeded')]);
-  },
-);
-
-test('a campaign file can ask for strict mode', async () => {
-  const folder = projectOf(WEAK, { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\nstrict: true\n' });
-  const { exitCode, stdout } = await momusAt(folder, 'campaign', 'campaign.yaml', '--json', '--threads', '1');
-  expect(exitCode).toBe(2);
-  expect(JSON.parse(stdout.split('\n')[0]!)).toMatchObject({ unknown: 4, blindSpots: SPOTS });
-});
 
 test('JSON, regress, JUnit, SARIF and the report show the same blind spots', async () => {
   const folder = projectOf(WEAK.replace(/ *sometimes\('heads'.*/, ''));

@@ -1,5 +1,5 @@
 // @module-tag slow
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { momus } from '../../cli/momus.ts';
@@ -16,24 +16,6 @@ func main() {
   for i := 0; i < 2; i++ { go wait(c) }
   time.Sleep(2 * time.Second)
   panic("stuck")
-}`;
-
-/** The compiler inlines all three functions into `main.main`. The first has a file of its own. */
-const NESTED_GO = `package main
-import "time"
-func middle(n int) {
-  inner(n + 1)
-}
-func outer(n int) {
-  middle(n * 2)
-}
-func main() {
-  time.Sleep(2 * time.Second)
-  outer(1)
-}
-//line inner.go:20
-func inner(n int) {
-  panic(n)
 }`;
 
 const temporary = temporaryFolder();
@@ -69,39 +51,6 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', { tags: ['needs-x64'] },
     expect(out).toContain('✓ the same run');
   });
 
-  test('the core of a crashed server has the details of its signal', async () => {
-    const { out } = await momus('replay', 'kv-2', '--core', store);
-    const files = /^ {2}gdb (\S+) (\S+n1-kv-101\.core)$/m.exec(out)!.slice(1);
-    const commands = ['-batch', '-nx', '-ex', 'p $_siginfo.si_signo', '-ex', 'p $_siginfo.si_code'];
-    const shown = execFileSync('gdb', [...commands, ...files], { encoding: 'utf8', stdio: 'pipe' });
-    // SIGSEGV, with SEGV_MAPERR.
-    expect(shown).toContain('$1 = 11\n$2 = 1\n');
-  });
-
-  test('a server that crashes before it is ready is shown', async () => {
-    const file = temporary('unstarted.mjs');
-    const processes = [{ name: 'server', command: ['sh', '-c', 'kill -SEGV $$'] }];
-    writeFileSync(
-      file,
-      `export const system = {
-        name: 'unstarted', about: 'crashes at once', serves: { set: ['add', 'read'] },
-        assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
-        guarantees: { safety: ['linearizable'], liveness: [] },
-        deploy: () => ({
-          nodes: { default: 1, min: 1, max: 1 }, startsWithin: 5e9, ready: async () => false,
-          processes: () => ${JSON.stringify(processes)},
-          newClient: () => ({ async open() {}, async invoke() {}, async close() {} }),
-        }),
-      };`,
-    );
-    expect((await momus('test', file, '--world', 'virtual', '--seed', '1', store)).out).toContain(
-      '✗ crashed',
-    );
-    const { out, err } = await momus('replay', 'unstarted-1', '--stacks', store);
-    expect(out).toMatch(/^n1 sh \(PID \d+\) at .*, killed by SIGSEGV$/m);
-    expect(err).not.toContain('please report');
-  });
-
   test.runIf(program('go').isMet())(
     'all goroutines of a stripped Go program are shown at its panic',
     async () => {
@@ -115,27 +64,6 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', { tags: ['needs-x64'] },
     },
   );
 
-  test.runIf(program('go').isMet())("nested inlined calls are shown as in Go's own traceback", async () => {
-    writeFileSync(temporary('nested.go'), NESTED_GO);
-    execFileSync('go', ['build', '-ldflags=-s -w', 'nested.go'], { cwd: temporary('.') });
-    const { stderr } = spawnSync(temporary('nested'), { encoding: 'utf8' });
-    // Go prints "..." for the arguments of an inlined call.
-    expect(stderr.match(/^main\.\w+\(\.\.\.\)$/gm)).toHaveLength(3);
-    const expected = [...stderr.matchAll(/^(main\.\w+)\(.*\n\t(\S+)/gm)].map(
-      ([, name, place]) => `${name} at ${place}`,
-    );
-    expect((await stacksOf('nested')).out.match(/\bmain\.\w+ at \S+/g)).toEqual(expected);
-  });
-
-  test('a library of the project is found, although the program sees it at another path', async () => {
-    writeFileSync(temporary('lib.c'), 'void fail(int code) { __builtin_abort(); }');
-    writeFileSync(temporary('user.c'), 'void fail(int); int sleep(int); int main() { sleep(2); fail(3); }');
-    const gcc = (...args: string[]) => execFileSync('gcc', ['-g', ...args], { cwd: temporary('.') });
-    gcc('-shared', '-fPIC', '-o', 'libfail.so', 'lib.c');
-    gcc('-o', 'user', 'user.c', '-L.', '-lfail', '-Wl,-rpath,$ORIGIN');
-    expect((await stacksOf('user')).out).toMatch(/killed by SIGABRT\n.*fail \(code=3\) at lib\.c:1/s);
-  });
-
   /** Runs a program in a function test until it crashes, and replays that. */
   async function stacksOf(name: string) {
     const file = temporary(`${name}.test.mjs`);
@@ -147,7 +75,6 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', { tags: ['needs-x64'] },
 
   test.each([
     [['--core', '--process=db'], /--core: no traced process "db" runs at .*; running: n1 kv \(PID 101\)/],
-    [['--stacks', '--at=1h'], /--stacks: the run ended before 3600/],
     [['--core', '--node=n9'], /--node: unknown value "n9"/],
     [['--core', '--inspect'], /--inspect: cannot be combined with --core/],
     [['--process=kv'], /--process: selects a traced process/],

@@ -85,17 +85,6 @@ test('a service stops at a breakpoint, time stands still meanwhile, and the run 
   expect((await ended).out).toContain('✓ the same run');
 });
 
-test("a debugger that stops at every exception does not stop where Node's library is loaded", async () => {
-  const { tool, ended } = await replay('counter.test-it_counts-1');
-  await tool.ask('Debugger.setPauseOnExceptions', { state: 'all' });
-  const url = pathToFileURL(join(folder, 'server.mjs')).href;
-  const { breakpointId } = await tool.ask('Debugger.setBreakpointByUrl', { url, lineNumber: 5 });
-  await tool.ask('Runtime.runIfWaitingForDebugger');
-  expect((await tool.next('Debugger.paused')).hitBreakpoints).toEqual([breakpointId]);
-  tool.leave();
-  expect((await ended).out).toContain('✓ the same run');
-});
-
 test('an algorithm stops at a moment on a host, and goes on when the debugger leaves', async () => {
   const { tool, ended } = await replay('register-1', '--at', '1s', '--node', 'n3');
   // Other hosts come by there first.

@@ -7,9 +7,8 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../source-files.ts';
 import { CONTAINERS } from '../../suite/requirements.ts';
-import { nightlyUnless } from '../../suite/tags.ts';
 import { type Project, pinned, projects, TARBALL, wordsOf } from '../project.ts';
-import { addShop, ENGINE, expectFound, hasLinuxWorld, script, useContainerEngine } from './setup.ts';
+import { addShop, ENGINE, hasLinuxWorld, useContainerEngine } from './setup.ts';
 
 const { empty, installed } = projects();
 
@@ -35,14 +34,6 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     await project.momus('test ./shop/commits.test.mjs --seed 1');
   });
 
-  test('a compose project with asynchronous commits loses writes in real time', { tags: ['nightly'] }, () =>
-    expectFound(
-      project.with({ CACHE: 'off', COMMIT: 'off' }),
-      './shop/shop.mjs --nemesis kill:hosts=db,interval=2s,duration=500ms --time-limit 10s --settle 1s',
-      'lost',
-    ),
-  );
-
   test('the networks of a compose file are isolated', async () => {
     await project.momus('test ./networks/networks.test.mjs');
   });
@@ -54,18 +45,8 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     });
   });
 
-  test('SIGKILL during a compose run leaves nothing behind', async () => {
-    const shop = join(project.directory, 'shop/shop.mjs');
-    await project.run([
-      'node',
-      script('leftovers.mjs'),
-      shop,
-      ...wordsOf('--runs 1 --ends SIGKILL --within 12000 --seed 1'),
-    ]);
-  });
-
   for (const name of ['wiki', 'queue', 'balancer', 'metrics', 'broker'])
-    test(`the ${name} stack passes its test`, nightlyUnless(name === 'broker'), async () => {
+    test(`the ${name} stack passes its test`, { tags: ['nightly'] }, async () => {
       await project.momus(`test ./stacks/${name}/${name}.test.mjs --no-report`);
     });
 

@@ -5,7 +5,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../source-files.ts';
 import { ETCD, POSTGRES, REDIS, SSH_HOSTS } from '../../suite/requirements.ts';
-import { nightlyUnless } from '../../suite/tags.ts';
 import { Project, projects, wordsOf } from '../project.ts';
 import { unprivileged } from '../unprivileged.ts';
 import { expectFound, hasLinuxWorld, script, withSshHosts } from './setup.ts';
@@ -24,7 +23,7 @@ const OPEN_DEVICES = `
 
 const canRun = hasLinuxWorld && [ETCD, POSTGRES, REDIS, SSH_HOSTS].every((need) => need.isMet());
 
-// Each commit runs etcd, PostgreSQL and Redis, and etcd also without root and over ssh. The nightly tier runs the other combinations.
+// Each commit runs etcd. The nightly tier also runs PostgreSQL and Redis, and etcd over ssh.
 describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   let project: Project;
 
@@ -37,12 +36,10 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   });
 
   for (const args of [
-    'etcd --world linux --nemesis partition,kill,clock --time-limit 15s --settle 5s',
     'redis-sentinel --world linux --workload set --nemesis none --time-limit 5s --settle 1s',
     'postgres --world linux --workload append --nemesis none --time-limit 5s --settle 1s',
-    'raft --world linux --nemesis partition,kill --time-limit 10s --settle 3s',
   ])
-    test(`momus test ${args} is valid`, nightlyUnless(args.startsWith('redis')), async () => {
+    test(`momus test ${args} is valid`, { tags: ['nightly'] }, async () => {
       await project.momus(`test ${args} --seed 1`);
     });
 
@@ -59,7 +56,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
     ]);
   });
 
-  test('etcd is linearizable on hosts that ssh reaches', async () => {
+  test('etcd is linearizable on hosts that ssh reaches', { tags: ['nightly'] }, async () => {
     const args =
       'test etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 --nemesis partition:kinds=one,interval=1s,duration=2s --time-limit 8s --settle 3s --seed 1';
     await withSshHosts(project, async (prefix) => {
@@ -70,29 +67,11 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   test('serializable reads of etcd are stale', () =>
     expectFound(project, `etcd --world linux ${STALE_READS}`, 'stale-read'));
 
-  test('serializable reads of etcd are stale on hosts that ssh reaches', { tags: ['nightly'] }, () =>
-    withSshHosts(project, (prefix) =>
-      expectFound(
-        project,
-        `etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 ${STALE_READS}`,
-        'stale-read',
-        prefix,
-      ),
-    ),
-  );
-
-  test('PostgreSQL allows write skew at repeatable read', () =>
+  test('PostgreSQL allows write skew at repeatable read', { tags: ['nightly'] }, () =>
     expectFound(
       project,
       'postgres --world linux --workload append --param isolation=repeatable-read --nemesis none --rate 200 --time-limit 15s --settle 1s',
       'G2-item',
-    ));
-
-  test('a stale Raft leader serves stale reads', { tags: ['nightly'] }, () =>
-    expectFound(
-      project,
-      'raft --world linux --bug stale-leader-read --workload register:keys=1 --nemesis partition:kinds=leader,interval=2s,duration=2s --time-limit 15s --settle 2s',
-      'stale-read',
     ),
   );
 
@@ -100,7 +79,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
     await project.run([
       'node',
       script('leftovers.mjs'),
-      ...wordsOf('etcd --runs 2 --ends SIGKILL,twice --within 8000 --seed 1'),
+      ...wordsOf('etcd --runs 1 --ends SIGKILL --within 8000 --seed 1'),
     ]);
   });
 });

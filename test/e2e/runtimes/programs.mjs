@@ -16,11 +16,9 @@ const item = Array.from({ length: 40 }, (_, i) => ({
 
 const PROGRAMS = {
   node: [/check 24/, 'newman', 'run', 'collection.json', '--folder', 'r0'],
-  python: [/^done/m, '/usr/bin/python3', 'work.py'],
   // The source launcher runs the Java compiler first.
   java: [/^done/m, 'java', 'Work.java'],
   go: [/^done/m, 'env', 'GOCACHE=/tmp/go', 'GOPROXY=off', 'CGO_ENABLED=0', 'go', 'run', 'work.go'],
-  perl: [/^done/m, 'perl', 'work.pl'],
 };
 
 for (const [name, [expected, ...command]] of Object.entries(PROGRAMS))

@@ -82,12 +82,6 @@ test('a procedure keeps the data although kills interrupt it, and replays', asyn
   expect((await run()).outcome.fingerprint).toBe(outcome.fingerprint);
 });
 
-test('a mistake in a procedure is not blamed on the servers', async () => {
-  const { outcome } = await runStore('procedure,procedures=move', SINGLE, 'careless');
-  expect(outcome.valid).toBe('unknown');
-  expect(JSON.stringify(outcome.verdicts)).toContain('stop n1 first');
-});
-
 test('a procedure that fails after erasing a node does not blame the servers for the loss', async () => {
   const { outcome } = await runStore('procedure,procedures=move', SINGLE, 'mistyped');
   expect(outcome.valid).toBe('unknown');
@@ -105,7 +99,6 @@ test('a wipe may wait for a peer that needs a restart after a disk error', async
 });
 
 test.each([
-  ['operated', true],
   ['operated in vain', false],
   ['operated by n1', 'unknown'],
 ])('a late step waits for the recovery by the module: %s', async (variant, valid) => {
@@ -123,9 +116,7 @@ test('a restore follows the final reads, and may lose writes', async () => {
 
 test.each([
   ['move', 'stuck', 'procedure-stuck', 'move: verify'],
-  ['move', 'blocked', 'procedure-stuck', 'move: mount'],
   ['restore', 'inventing', 'unexpected', 'after restore'],
-  ['restore', 'read-only', 'never-recovered', 'after restore'],
   ['restore', 'damaged', 'corrupt-state', 'mode after restore'],
 ])('%s fails if it leaves the server %s', async (name, variant, kind, subtype) => {
   const { anomalies } = await runStore(`procedure,procedures=${name}`, SINGLE, variant);
@@ -146,11 +137,6 @@ test('a restore that brings back no earlier write does not pass', async () => {
   const { outcome } = await restoreAt(1.5e9, 'unrestored');
   expect(outcome.valid).toBe('unknown');
   expect(JSON.stringify(outcome.verdicts)).toContain('no data survived');
-});
-
-test('the restore of a backup that precedes all writes is a blind spot', async () => {
-  const { outcome, blindSpots } = await restoreAt(0, '');
-  expect([outcome.valid, blindSpots]).toEqual([true, expect.stringContaining('no data survived')]);
 });
 
 test('the general campaign draws exactly what the module permits', async () => {

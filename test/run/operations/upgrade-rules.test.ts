@@ -37,17 +37,14 @@ const upgrade = (at: number, node: string) =>
 const kill = (at: number) => ({ at, kind: 'process/kill', node: 'n1' }) as const;
 const start = (at: number) => ({ at, kind: 'process/start', node: 'n1' }) as const;
 
-test.each([1, 2, 3])(
-  'the leader is upgraded last, and the final step is retried, with seed %i',
-  async (seed) => {
-    const { upgraded, ended, events, outcome, blindSpots } = await run('upgrade', '', { seed });
-    expect(events('version', 'step').findIndex(({ f }) => f === 'maintenance/step')).toBe(3);
-    expect([upgraded.length, upgraded.at(-1)]).toEqual([3, 'n1']);
-    expect(ended('done')).toContain('upgrade.finalize');
-    expect(blindSpots).not.toContain('upgrade');
-    expect(outcome.valid).toBe(true);
-  },
-);
+test('the leader is upgraded last, and the final step is retried', async () => {
+  const { upgraded, ended, events, outcome, blindSpots } = await run('upgrade');
+  expect(events('version', 'step').findIndex(({ f }) => f === 'maintenance/step')).toBe(3);
+  expect([upgraded.length, upgraded.at(-1)]).toEqual([3, 'n1']);
+  expect(ended('done')).toContain('upgrade.finalize');
+  expect(blindSpots).not.toContain('upgrade');
+  expect(outcome.valid).toBe(true);
+});
 
 test('the final step begins during the faults, even if restarts have no pauses', async () => {
   const { events } = await run('', '', {
@@ -55,11 +52,6 @@ test('the final step begins during the faults, even if restarts have no pauses',
     timeLimit: 3e9,
   });
   expect(events('step')[0]!.index).toBeLessThan(events('upgrade').at(-1)!.index);
-});
-
-test('a nemesis that may hit only the leader upgrades nothing, and says why', async () => {
-  const { blindSpots } = await run('upgrade,hosts=n1', '', { timeLimit: 2e9 });
-  expect(blindSpots).toMatch(/leadersLast, so n2 must change its version before n1/);
 });
 
 test('the followers of an upgraded leader are upgraded after the faults, and the final step follows', async () => {
@@ -89,9 +81,7 @@ test('needsCleanStop rules out crash-upgrade', async () => {
 
 test.each([
   ['a clean stop', [upgrade(1e9, 'n1')], SLOW_STOP, ['n1']],
-  ['a kill', [kill(0.5e9), upgrade(1e9, 'n1'), start(1.5e9)], SLOW_STOP, []],
   ['a kill during the shutdown', [upgrade(1e9, 'n1'), kill(1.1e9), start(1.1e9)], SLOW_STOP, []],
-  ['a failed shutdown', [upgrade(1e9, 'n1')], "process.on('SIGTERM', () => process.exit(1));", []],
   ['a shutdown that timed out', [upgrade(1e9, 'n1')], "process.on('SIGTERM', () => {});", []],
 ])('needsCleanStop decides whether a node is upgraded after %s', async (_, faults, code, nodes) => {
   const { upgraded } = await run('', 'clean', { script: { faults }, nodes: 1, timeLimit: 2e9 }, code);

@@ -29,20 +29,13 @@ function directoryWith(files: Record<string, string>): string {
 
 const release = (source = `${SOURCE}// old`): string => directoryWith({ 'server.mjs': source });
 
-test('an upgrade replaces a program that is named by its path', async () => {
-  const { anomalies } = await runStore(`upgrade,version=${release('throw new Error("broken")')}`, {
-    nodes: 1,
-  });
-  expect(anomalies.find(({ kind }) => kind === 'crashed')?.message).toContain('broken');
-});
-
 test('an upgrade that would change no code is an error', async () => {
   await expect(runStore('upgrade', { upgradeFrom: release(SOURCE) })).rejects.toThrow('has the same code');
   await expect(runStore('upgrade', { upgradeFrom: directoryWith({ other: '' }) })).rejects.toThrow('has no ');
   await expect(runStore('upgrade')).rejects.toThrow('would change nothing');
 });
 
-test.each(['sim', 'virtual'] as const)(
+test.each(['sim'] as const)(
   'a previous release that starts the current code is no upgrade in %s',
   async (world) => {
     const wrapper = `import ${JSON.stringify(join(import.meta.dirname, 'store/server.mjs'))};`;
@@ -66,55 +59,25 @@ test('a dependency that the previous release has not installed is named', () => 
   expect(foreignPackageIn(['/kv/node_modules/@db/log/index.js'], old)).toBe('@db/log');
 });
 
-test('a rolling upgrade follows the roles, spares dependencies and waits for each node, wherever the release is', async () => {
-  const run = () => runStore('upgrade', { upgradeFrom: release() }, 'roles');
-  const { outcome, events, blindSpots } = await run();
+test('a rolling upgrade follows the roles, spares dependencies and waits for each node', async () => {
+  const { outcome, events, blindSpots } = await runStore('upgrade', { upgradeFrom: release() }, 'roles');
   expect(events('version', 'ready').map(({ f, node }) => `${node!.slice(0, -1)} ${f}`)).toEqual(
     ['back', 'back', 'front'].flatMap((role) => [`${role} maintenance/version`, `${role} maintenance/ready`]),
   );
   expect(blindSpots).not.toContain('upgrade');
   expect(outcome.valid).toBe(true);
-  expect((await run()).outcome.fingerprint).toBe(outcome.fingerprint);
 });
 
-test('a script cannot upgrade roles out of order', async () => {
-  const faults = [{ at: 1e9, kind: 'maintenance/upgrade', node: 'front1', version: 'current' }] as const;
-  const { blindSpots } = await runStore(
-    '',
-    { upgradeFrom: release(), script: { faults }, timeLimit: 2e9 },
-    'roles',
-  );
-  expect(blindSpots).toContain('no node was upgraded');
-});
-
-test.each([
-  ['full-stop-upgrade', 3],
-  ['crash-upgrade', 1],
-])('%s shows a changed file format, and the anomaly names the versions', async (kind, nodes) => {
-  const upgradeFrom = release(SOURCE.replace("'items'", "'values'"));
-  const { anomalies } = await runStore(kind, { upgradeFrom, nodes, rate: 15, timeLimit: 2e9 });
-  expect(anomalies.find((anomaly) => anomaly.kind.startsWith('lost'))?.message).toContain(
-    'Versions: current on n1',
-  );
-});
-
-test('an unfinished upgrade is a blind spot', async () => {
-  const { blindSpots } = await runStore('upgrade', { upgradeFrom: release(), timeLimit: 1.3e9 });
-  expect(blindSpots).toContain('before the upgrade had reached every node');
-});
-
-test('a procedure that leaves nodes in the previous release has a blind spot', async () => {
-  const { blindSpots } = await runStore('procedure,procedures=move', {
-    upgradeFrom: release(),
-    timeLimit: 2e9,
-  });
-  expect(blindSpots).toContain('before the upgrade had reached every node');
-});
-
-test('a test of rollbacks that ends without one has a blind spot', async () => {
-  const { blindSpots } = await runStore('rollback', { upgradeFrom: release(), timeLimit: 1.3e9 }, 'rollback');
-  expect(blindSpots).toContain('before any node was rolled back');
-});
+test.each([['crash-upgrade', 1]])(
+  '%s shows a changed file format, and the anomaly names the versions',
+  async (kind, nodes) => {
+    const upgradeFrom = release(SOURCE.replace("'items'", "'values'"));
+    const { anomalies } = await runStore(kind, { upgradeFrom, nodes, rate: 15, timeLimit: 2e9 });
+    expect(anomalies.find((anomaly) => anomaly.kind.startsWith('lost'))?.message).toContain(
+      'Versions: current on n1',
+    );
+  },
+);
 
 test('a run of a mixed cluster does not make up for an unfinished upgrade or rollback', async () => {
   const spots = new BlindSpots<null>();

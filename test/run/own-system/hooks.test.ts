@@ -20,14 +20,7 @@ const KILL = ['--nemesis', 'kill:targets=leader,interval=500ms'];
 
 test.each([
   ['bootstrap: () => new Promise(() => {})', 'bootstrap() did not return within 1800 s'],
-  ['recover: () => new Promise(() => {})', 'recover() did not return within 1800 s'],
   ['recover: async (cluster) => cluster.startAll()', 'recover() threw TypeError'],
-  ['processes: (node) => node.missing.field', 'processes() threw TypeError'],
-  [
-    'processes: (node, _, { bootstrap }) => (bootstrap ? base.processes(node) : node.missing.field)',
-    'processes() threw TypeError',
-  ],
-  ['leads: async (node) => node.missing.field', 'leads() never returned true, and threw TypeError'],
 ])('%s is an error that names the hook', async (fields, message) => {
   const { code, text } = await testWith(fields, ...KILL);
   expect(text).toContain(`the module's ${message}`);

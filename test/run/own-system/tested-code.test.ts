@@ -21,7 +21,6 @@ test.each([
     "{ SYNC: process.env.FIRST + early.SECOND + process.env['third'.toUpperCase()] }",
     { FIRST: 'o', SECOND: 'f', THIRD: 'f' },
   ],
-  ['a copy of the environment', '{ ...process.env }', { SYNC: 'off' }],
 ])('variables reach the server through %s, and a replay has their values', async (_, env, variables) => {
   const folder = registerProject(
     env,

@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag node-internals
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

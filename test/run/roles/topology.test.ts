@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { type Fault, faultOfOp } from '../../../src/core/faults/fault.ts';
 import { cutLinks } from '../../../src/core/faults/grudge.ts';

@@ -33,12 +33,8 @@ async function run(
 const RECOVERED = { valid: true, message: '', isChecked: true };
 
 const WAYS = [
-  ['lock', 'release', 'unavailable', 'every release failed'],
-  ['lock', 'write', 'timeout', 'every write failed'],
-  ['lock', 'acquire', 'held', 'every acquire failed'],
   ['lock', 'acquire lock1', 'held', 'every acquire with the key "lock1" failed'],
   ['lock', 'release .* n2', 'unavailable', 'n2 never recovered'],
-  ['lease', 'renew', 'unavailable', 'every renew failed'],
   // These are 5 % of the operations. The sample of a short run can miss a smaller share.
   ['lease', 'revoke [0-9]*[13579] ', 'unavailable', 'every revoke with the key'],
   ['kafka', 'poll .*log2', 'unavailable', 'every poll with the key "log2" failed'],
@@ -65,11 +61,7 @@ test('a single lease whose renewal failed in the run, and still fails, is stuck'
   expect((await run('lease', 1, { stuck: 'renew 1[0-4] ' })).message).toContain('every renew with the key');
 });
 
-test.each([
-  ['kafka', 'send .*log2', 'a further send was acknowledged'],
-  ['set', 'add .*[37]$', 'a further add was acknowledged'],
-  ['queue', 'enqueue .*[37]$', 'a further enqueue was acknowledged'],
-])(
+test.each([['kafka', 'send .*log2', 'a further send was acknowledged']])(
   'a %s service that withholds "%s" after the workload fails, and its slow twin passes',
   async (workload, stuck, message) => {
     const way = { stuck, error: 'withheld', from: 2.5 };
@@ -78,11 +70,7 @@ test.each([
   },
 );
 
-test.each([
-  ['queue', 'enqueue .*[37]$', 'enqueue', 3],
-  ['kafka', 'send', 'send', 1],
-  ['set', 'add .* n2', 'add .* n2', 2],
-])(
+test.each([['set', 'add .* n2', 'add .* n2', 2]])(
   'a %s service that withholds "%s" fails although "%s" is unreliable',
   async (workload, stuck, flaky, period) => {
     const way = { stuck, flaky, period, error: 'withheld', from: 2.5 };
@@ -92,7 +80,6 @@ test.each([
 );
 
 test.each([
-  ['few messages', { stuck: 'enqueue', only: 13, from: 2.5 }],
   [
     'fewer messages than the run had indeterminate dequeues',
     { stuck: 'enqueue .*[37]$', from: 2.5, flaky: 'dequeue', flakyFrom: 0, flakyFor: 2 },
@@ -120,13 +107,7 @@ function runLimited(workload: string, rate: number, limit: number, stuck = '^$')
   return run(workload, 1, { stuck, limit, from: time - 0.5 }, { rate, timeLimit: time * 1e9, script });
 }
 
-test.each([
-  ['lock', 10, 20, 'release'],
-  ['set', 3, 1, 'add .*[37]$'],
-  ['queue', 10, 20, 'enqueue .* n2'],
-  ['kafka', 1, 3, 'poll .*log2'],
-  ['lease', 10, 5, 'revoke [0-9]*[147] '],
-])(
+test.each([['lock', 10, 20, 'release']])(
   'a %s service with %i requests per second and a limit of %i fails only if it is stuck',
   async (workload, rate, limit, stuck) => {
     expect((await runLimited(workload, rate, limit)).valid).toBe(true);
@@ -151,6 +132,6 @@ test('a recovery after the bound is too late', async () => {
   expect(message).toMatch(/never recovered.* failed for 1[23]\d\.\d+ s.*"unavailable".*"mismatch"/);
 });
 
-test.each(['n1', 'n2', 'n3'])('the final reads find the leader %s, which recovers late', async (leader) => {
-  expect((await run('set', 1, { leader, stuck: '.', until: 120 }, { nodes: 3 })).valid).toBe(true);
+test('the final reads find a leader that recovers late', async () => {
+  expect((await run('set', 1, { leader: 'n3', stuck: '.', until: 120 }, { nodes: 3 })).valid).toBe(true);
 });

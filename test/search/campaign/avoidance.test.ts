@@ -39,9 +39,7 @@ const has = (pattern: RegExp) => (spec: TestSpec) => pattern.test(JSON.stringify
 test.each([
   ['operation compact', 0.3, has(/"operations":"compact"/)],
   ['setting snapshot-count=(any)', 0.4, has(/snapshot-count/)],
-  ['operation compact', 0.45, has(/snapshot-count|"operations":"compact"/)],
   ['fault power loss', 0.4, has(/lose-unsynced|power-loss/)],
-  ['workload append', 0.45, has(/"workload":"append"/)],
 ])(
   'a failure that needs the %s takes less than %s of the time, and the summary says so',
   async (name, share, fails) => {

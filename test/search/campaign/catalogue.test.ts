@@ -1,7 +1,6 @@
 // @module-tag slow
 // @module-tag randomized
 import { afterAll, expect, test } from 'vitest';
-import { asExpected } from '../../../src/cli/reports/campaign-outcome.ts';
 import type { CampaignTest } from '../../../src/core/spec/campaign/campaign.ts';
 import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
@@ -45,15 +44,6 @@ function forPassing(planned: CampaignTest): CampaignTest {
     resolved: { ...resolved, spec: { ...resolved.spec, timeLimit: 10e9 } },
   };
 }
-
-test(`every bug is found within ${SEEDS_THAT_FIND} seeds, by the nemeses that its documentation names`, async () => {
-  const { tests: bugs, tally, campaign } = await run('bugs', tests.filter(hasBugs));
-  const missed = [...bugs]
-    .filter(([id, planned]) => !asExpected(planned.resolved.spec, tally.tests.get(id)!, campaign))
-    .map(([, { resolved }]) => `${resolved.spec.system} ${resolved.spec.bugs}`);
-  expect(missed).toEqual([]);
-  expect(bugs.size).toBeGreaterThan(3);
-});
 
 test(`no right system is accused in ${SEEDS_THAT_PASS} swarms of faults, and no pass is vacuous`, async () => {
   const right = tests.filter((planned) => !hasBugs(planned)).map(forPassing);

@@ -43,36 +43,35 @@ function busySystem(losesWrites: boolean) {
   );
   const executor = localExecutor(new RunPool({ threads: 1 }));
   onTestFinished(() => executor.close());
-  return async (timeLimit: number, total: number, skipsSnapshots: boolean) => {
+  return async (timeLimit: number, total: number) => {
     const input = { system, seed: 1, timeLimit, rate: 100, nemeses: [] };
     const { spec } = resolveSpec(input, await registryWith(input));
     const stopped: unknown[] = [];
     const costLimit = { total, perSecond: 0.001 };
-    const chunk = { testId: 'busy', spec, seeds: [1], untilInvalid: false, skipsSnapshots, costLimit };
+    const chunk = { testId: 'busy', spec, seeds: [1], untilInvalid: false, skipsSnapshots: true, costLimit };
     const [report] = await executor.perform(chunk, (run) => stopped.push(run));
     expect(stopped).toEqual([]);
     return report!;
   };
 }
 
-describe.runIf(TRACING.isMet()).each([true, false])('with skipsSnapshots %s', (skipsSnapshots) => {
+describe.runIf(TRACING.isMet())('a campaign with a cost limit', () => {
   test('a run that exceeds both parts of its cost limit is unknown', async () => {
     const perform = busySystem(false);
-    expect((await perform(1e9, 60_000, skipsSnapshots)).line.valid).toBe(true);
-    const { line, took, cpu, logs } = await perform(1e15, 2_000, skipsSnapshots);
+
+    const { line, took, cpu, logs } = await perform(1e15, 2_000);
     expect(line).toMatchObject({ valid: 'unknown', kinds: [expect.stringContaining('too costly')] });
     expect(took).toBeGreaterThanOrEqual(2_000);
     expect(cpu).toMatchObject({ runs: 1 });
-    if (skipsSnapshots) expect(Object.values(logs!).join()).toContain('started');
-    const next = (await perform(1e9, 60_000, skipsSnapshots)).line;
-    expect([next.valid, next.isFromSnapshot === true]).toEqual([true, !skipsSnapshots]);
+    expect(Object.values(logs!).join()).toContain('started');
+    expect((await perform(1e9, 60_000)).line.valid).toBe(true);
   });
 
   test('a costly run with a violation is completed, and gets its verdict', async () => {
     const perform = busySystem(true);
     // By this time, which includes the start of the worker process, every run has lost a write.
-    const { took } = await perform(1e9, 600_000, skipsSnapshots);
-    const { line } = await perform(40e9, took, skipsSnapshots);
+    const { took } = await perform(1e9, 600_000);
+    const { line } = await perform(40e9, took);
     expect(line.valid).toBe(false);
     expect(line.nanos).toBeGreaterThan(40e9);
   });

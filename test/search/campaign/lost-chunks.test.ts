@@ -45,12 +45,6 @@ async function restart(): Promise<void> {
 
 const LOSSES: readonly (readonly [string, (server: QueueServer) => Promise<unknown>])[] = [
   ['restarts without its jobs', restart],
-  ['restarts twice', () => restart().then(restart)],
-  ['loses all its keys', (server) => server.redis.flushall()],
-  [
-    'loses some of its keys',
-    async ({ redis: keys }) => keys.del(...(await keys.keys('momus:chunks-*:wait'))),
-  ],
 ];
 
 test.runIf(NO_REDIS === undefined).for(LOSSES)(

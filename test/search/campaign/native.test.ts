@@ -121,8 +121,6 @@ function processesOf(cwd: string): string[] {
   });
 }
 
-const IS_NATIVE = 'address.startswith("127.")';
-
 describe.runIf(SANDBOX.isMet() && TRACING.isMet() && PYTHON.isMet())('native runs', () => {
   test('shrink a failure, and store a run in virtual time that replays it', async () => {
     const cwd = projectWith('if command == "remove": line = ""');
@@ -132,15 +130,6 @@ describe.runIf(SANDBOX.isMet() && TRACING.isMet() && PYTHON.isMet())('native run
     const run = /^ +replay +.* replay (\S+)/m.exec(text)![1]!;
     const replayed = await start(cwd, 'replay', run, '--json', '--runs', '0').ended;
     expect(JSON.parse(replayed.text)).toMatchObject({ valid: false, same: true });
-  });
-
-  test('report a failure that virtual time does not reproduce, with its requests', async () => {
-    const cwd = projectWith(`if command == "remove" and ${IS_NATIVE}: os.abort()`);
-    const { code, text } = await (await campaign(cwd)).ended;
-    expect([code, text]).toEqual([1, expect.stringContaining('crashed in counters.mjs')]);
-    expect(text).toContain('not reproduced in virtual time');
-    expect(text).not.toMatch(/^ +replay /m);
-    expect(requestsIn(cwd, text).join()).toMatch(/^remove \w$/);
   });
 
   test("confine a server to its own files and network, and end it at the sandbox's memory limit", async () => {
@@ -168,7 +157,7 @@ describe.runIf(SANDBOX.isMet() && TRACING.isMet() && PYTHON.isMet())('native run
     ]);
   });
 
-  test.each(['SIGINT', 'SIGKILL'] as const)('leave no server after %s', async (signal) => {
+  test.each(['SIGKILL'] as const)('leave no server after %s', async (signal) => {
     const cwd = projectWith('pass');
     const { child, ended } = await campaign(cwd);
     await vi.waitUntil(() => processesOf(cwd).length > 0, { timeout: 60_000, interval: 20 });

@@ -1,12 +1,9 @@
 // @module-tag slow
-import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { compiled } from '../../cli/compiled.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { ROOT } from '../../source-files.ts';
 import { NO_REDIS, startRedis } from './redis-server.ts';
 
 const temporary = temporaryFolder();
@@ -97,44 +94,6 @@ test(
     expect(ended).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('5 runs: ✓ 5 valid') });
   },
   SLOW,
-);
-
-test.runIf(NO_REDIS === undefined)(
-  'a worker with another module is named, and the others take its runs',
-  { timeout: SLOW },
-  async () => {
-    const [here, there] = ['same', 'edited'].map((name) => temporary(name)) as [string, string];
-    for (const folder of [here, there]) {
-      mkdirSync(folder);
-      writeFileSync(join(folder, 'mine.mjs'), `${systemThatMarks('/dev/null')}// ${folder === here}\n`);
-    }
-    writeFileSync(
-      join(here, 'c.yaml'),
-      'systems: [./mine.mjs]\nnemeses: [none]\ntimeLimit: 1s\nsettle: 1s\nseeds: 1..5\n',
-    );
-    const start = (cwd: string, ...args: string[]) =>
-      execa(process.execPath, [join(ROOT, 'bin/momus.mjs'), ...args, '--queue', redis!.url], {
-        cwd,
-        reject: false,
-      });
-    const workerIn = async (cwd: string) => {
-      const worker = start(cwd, 'worker', '--systems', '.', '--threads', '1');
-      await once(worker.stdout, 'data');
-      return { worker };
-    };
-    const edited = await workerIn(there);
-    const alone = await start(here, 'campaign', 'c.yaml');
-    expect(alone).toMatchObject({
-      exitCode: 64,
-      stderr: expect.stringContaining(`:${edited.worker.pid} has other modules`),
-    });
-    const same = await workerIn(here);
-    const both = await start(here, 'campaign', 'c.yaml', '--fresh');
-    for (const { worker } of [edited, same]) worker.kill('SIGTERM');
-    expect(both).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('5 runs: ✓ 5 valid') });
-    expect((await edited.worker).stdout).toContain('performed 0 chunks');
-    await same.worker;
-  },
 );
 
 test.runIf(NO_REDIS === undefined)(

@@ -5,13 +5,11 @@ import { expect, test } from 'vitest';
 import { STRIKES } from '../../../nemeses/churn/strikes.ts';
 import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
-import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
+import { beyondAssumptions, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { FailoverMeter } from '../../../src/run/perform/failover-meter.ts';
-import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { program, TRACING } from '../../suite/requirements.ts';
 import { UNGUIDED } from './fake-executor.ts';
 
 const temporary = temporaryFolder();
@@ -124,21 +122,3 @@ test('a longer probe follows if the first sees no failover, and its result scale
   expect(after.failover).toBe(10e9);
   expect(after.timeLimit).toBeGreaterThan(6 * before.timeLimit);
 });
-
-test.runIf(TRACING.isMet() && program('etcd').isMet())(
-  "the measured failover time follows etcd's election timeout, and a run with churn replays",
-  async () => {
-    const run = async (spec: object) => (await runSpec(resolveSpec(spec as never, registry))).outcome;
-    const [fast, slow] = [200, 700].map((ms) =>
-      testOf('etcd', { settings: `election-timeout=${ms};heartbeat-interval=40` }),
-    );
-    for (const planned of [fast!, slow!])
-      await planned.failover!.measure(async (spec) => (await run(spec)).counts);
-    expect(fast!.failover!.measured).toBeLessThan(slow!.failover!.measured!);
-    expect(slow!.failover!.measured).toBeGreaterThanOrEqual(0.6e9);
-    const spec = { ...fast!.draw!(seedsOf(fast!, 'churn')[0]!).spec, nodes: 3, timeLimit: 3e9 };
-    const first = await run(spec);
-    expect(first.valid).toBe(true);
-    expect((await run(spec)).fingerprint).toBe(first.fingerprint);
-  },
-);

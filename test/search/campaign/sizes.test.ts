@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
 import type { Guidance } from '../../../src/core/spec/campaign/campaign.ts';

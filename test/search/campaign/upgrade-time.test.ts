@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { HOUR } from '../../../src/core/world/nanos.ts';

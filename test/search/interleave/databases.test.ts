@@ -1,7 +1,7 @@
 // @module-tag slow
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { momus } from '../../cli/momus.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -24,30 +24,22 @@ import { nightlyUnless } from '../../suite/tags.ts';
 
 type Version = 'broken' | 'fixed';
 
-/** A database, the language of its client, what they need, and the versions that each commit tests. The nightly tier tests the others. */
-type Row = readonly [
+/** Each commit searches SQLite here, and PostgreSQL and Redis in the other files of this directory. The nightly tier runs the other rows. */
+const TABLE: readonly (readonly [
   database: string,
   language: string,
+  Version,
   needs: readonly Requirement[],
-  onCommit: readonly Version[],
-];
-
-const TABLE: readonly Row[] = [
-  // Each commit searches a service on PostgreSQL in interleave.test.ts.
-  ['PostgreSQL', 'Node.js', [POSTGRES], []],
-  ['PostgreSQL', 'Python', [POSTGRES, PYTHON_DRIVERS], []],
-  ['MariaDB', 'Node.js', [MARIADB], []],
-  ['MariaDB', 'Python', [MARIADB, PYTHON_DRIVERS], []],
-  ['MySQL', 'Node.js', [MYSQL], []],
-  ['MySQL', 'Python', [MYSQL, PYTHON_DRIVERS], []],
-  ['SQLite', 'Python', [PYTHON], ['broken', 'fixed']],
-  ['SQLite', 'PHP', [PHP_SQLITE], []],
-  ['Redis', 'Node.js', [REDIS], ['fixed']],
-  ['Redis', 'Python', [REDIS, PYTHON_REDIS], []],
-  ['Valkey', 'Node.js', [VALKEY], []],
-  ['Valkey', 'Python', [VALKEY, PYTHON_REDIS], []],
-  ['MongoDB', 'Node.js', [MONGOD], []],
-  ['MongoDB', 'Python', [MONGOD, PYMONGO], []],
+])[] = [
+  ['SQLite', 'Python', 'broken', [PYTHON]],
+  ['SQLite', 'PHP', 'fixed', [PHP_SQLITE]],
+  ['PostgreSQL', 'Python', 'fixed', [POSTGRES, PYTHON_DRIVERS]],
+  ['MariaDB', 'Node.js', 'broken', [MARIADB]],
+  ['MySQL', 'Python', 'fixed', [MYSQL, PYTHON_DRIVERS]],
+  ['Redis', 'Node.js', 'fixed', [REDIS]],
+  ['Valkey', 'Python', 'broken', [VALKEY, PYTHON_REDIS]],
+  ['MongoDB', 'Node.js', 'broken', [MONGOD]],
+  ['MongoDB', 'Python', 'fixed', [MONGOD, PYMONGO]],
 ];
 
 const temporary = temporaryFolder();
@@ -97,14 +89,12 @@ const CHECKS: Readonly<Record<Version, readonly [title: string, check: (name: st
   ],
 };
 
-for (const [database, language, needs, onCommit] of TABLE) {
+for (const [i, [database, language, version, needs]] of TABLE.entries()) {
   const name = `${database} from ${language}`;
-  describe.runIf([TRACING, ...needs].every((need) => need.isMet()))(name, () => {
-    for (const version of ['broken', 'fixed'] as const) {
-      const [title, check] = CHECKS[version];
-      test(title, { timeout: 600_000, ...nightlyUnless(onCommit.includes(version)) }, () =>
-        check(`${name}, ${version}`),
-      );
-    }
-  });
+  const [title, check] = CHECKS[version];
+  test.runIf([TRACING, ...needs].every((need) => need.isMet()))(
+    `${name}: ${title}`,
+    { timeout: 600_000, ...nightlyUnless(i === 0) },
+    () => check(`${name}, ${version}`),
+  );
 }

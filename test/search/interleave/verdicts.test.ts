@@ -24,7 +24,6 @@ async function search(service: string, flags: string, env = {}): Promise<string>
 
 /** Each service's first comment describes it. The rules themselves have unit tests, so most searches run only nightly. */
 const VERDICTS = [
-  ['publish', '--interleave=1', 'race: POST /pay twice'],
   ['suite-in-transaction', '-t transaction', 'the suite holds a transaction across requests'],
   ['suite-in-transaction', '-t pool', 'race: POST /views twice'],
   ['notify', '--interleave=1', 'race: POST /orders twice'],
@@ -40,11 +39,11 @@ const VERDICTS = [
 
 describe.runIf([TRACING, REDIS, POSTGRES].every(({ isMet }) => isMet()))('a search', () => {
   for (const [i, [service, flags, verdict]] of VERDICTS.entries())
-    test(`of ${service} says ${verdict}`, nightlyUnless(i < 2), async () => {
+    test(`of ${service} says ${verdict}`, nightlyUnless(i === 0), async () => {
       expect(await search(service, flags)).toContain(verdict);
     });
 
-  test('reports the messages of triggers and scripts as blind spots', async () => {
+  test('reports the messages of triggers and scripts as blind spots', nightlyUnless(false), async () => {
     const text = await search('hidden-messages', '--interleave=1 --strict');
     expect(text).toContain('the notifications that functions and triggers send on db');
     expect(text).toContain('the messages that scripts publish on cache');

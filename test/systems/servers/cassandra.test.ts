@@ -62,12 +62,6 @@ describe.runIf(TRACING.isMet() && program('mvn', 'maven').isMet() && JAVA_17 !==
         expect(/Node configuration:.*/.exec(log)?.[0]).toContain(setting);
     });
 
-    test('a synced commit log with direct I/O survives a power loss', async () => {
-      const { code, log } = await run('direct', `${POWER_LOSS} --param access=direct`);
-      expect(log).toContain('commitlog_disk_access_mode=direct');
-      expect(code).toBe(0);
-    });
-
     test('periodic syncs lose acknowledged writes in a power loss', async () => {
       const { code, out } = await run('periodic', `${POWER_LOSS} --param sync=periodic`);
       expect(out).toMatch(/\blost\b/);

@@ -21,8 +21,8 @@ const CASES: readonly (readonly [title: string, name: string, parameters: PlainP
   ['patroni', 'postgres', { replication: 'async' }],
 ];
 
-/** Each commit tests one server with threads and one with processes. The nightly tier tests all. */
-const ON_COMMIT = ['etcd', 'postgres'];
+/** Each commit tests one server. The nightly tier tests all. */
+const ON_COMMIT = ['etcd'];
 
 /** The number of nodes to try, if the system allows it. */
 const NODES = EFFORT > 1 ? 3 : 2;

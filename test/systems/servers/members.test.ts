@@ -6,7 +6,6 @@ import { SECOND } from '../../../src/core/world/nanos.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
-import { nightlyUnless } from '../../suite/tags.ts';
 import { REAL, realRun } from '../../worlds/local/real-run.ts';
 import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
@@ -25,13 +24,10 @@ describe.skipIf(unsupported !== undefined)(
   `a cluster that nodes leave and join again (${unsupported ?? 'as root'})`,
   { tags: ['needs-tun'] },
   () => {
-    for (const [system, program] of [
-      ['etcd', 'etcd'],
-      ['zookeeper', '/usr/share/zookeeper/bin/zkServer.sh'],
-    ] as const)
+    for (const [system, program] of [['etcd', 'etcd']] as const)
       test.skipIf(lacks(program))(
         `goes on and keeps its promise: ${system}`,
-        { ...REAL, ...nightlyUnless(system === 'etcd') },
+        { ...REAL, tags: ['nightly'] },
         async () => {
           const { outcome, events } = await realRun(system, 'membership:targets=one+leader', {
             enough: goesOn,
@@ -40,21 +36,6 @@ describe.skipIf(unsupported !== undefined)(
           expect(goesOn(events)).toBe(true);
         },
       );
-
-    test('may consist of programs for the simulator, which hear who is to be a member', REAL, async () => {
-      const sizes = (events: readonly Op[]) =>
-        events.flatMap(({ f, value }) => {
-          const { members } = f === 'node/trace' ? (value as { members?: readonly string[] }) : {};
-          return members === undefined ? [] : [members.length];
-        });
-      const isBack = (events: readonly Op[]) => sizes(events).includes(4) && sizes(events).at(-1) === 5;
-      const { outcome, events } = await realRun('raft', 'membership:targets=one', {
-        world: 'linux',
-        enough: isBack,
-      });
-      expect(outcome.valid).toBe(true);
-      expect(isBack(events)).toBe(true);
-    });
 
     test.skipIf(lacks('redis-server'))('is refused where its members are fixed', async () => {
       await expect(realRun('redis-sentinel', 'membership')).rejects.toThrow(

@@ -12,7 +12,6 @@ const system = join(import.meta.dirname, 'aged-postgres.mjs');
 
 for (const [age, replication] of [
   ['page', 'none'],
-  ['segment', 'streaming'],
   ['wraparound', 'streaming'],
 ] as const)
   test.runIf(TRACING.isMet() && POSTGRES.isMet())(

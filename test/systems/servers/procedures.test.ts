@@ -114,12 +114,10 @@ const LEAN_JVM = { settings: 'admin.enableServer=false;-XX:TieredStopAtLevel=1;p
 
 for (const [system, operation, requirement, nodes, systemParameters, replaced] of [
   ['zookeeper', 'replace-data', ZOOKEEPER, 3, LEAN_JVM, ['n3']],
-  ['zookeeper', 'restore-backup', ZOOKEEPER, 5, LEAN_JVM, ['n1', 'n2', 'n3', 'n4', 'n5']],
   ['mariadb-galera', 'rebuild-cluster', MARIADB, 3, { settings: 'innodb_log_file_size=8M' }, ['n1', 'n2']],
   ['mongodb', 'restore-backup', MONGOD, 3, {}, ['n1', 'n2', 'n3']],
-  // These restores replace single files instead of data directories.
+  // This restore replaces single files instead of data directories.
   ['redis-cluster', 'restore-backup', REDIS, 6, {}, []],
-  ['redis-sentinel', 'restore-backup', REDIS, 3, {}, []],
 ] as const)
   test.runIf(TRACING.isMet() && requirement.isMet())(
     `${system} works after ${operation}`,

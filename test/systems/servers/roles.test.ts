@@ -49,13 +49,17 @@ describe.runIf(TRACING.isMet())('real servers with roles', { timeout: 900_000 },
     },
   );
 
-  test.runIf(REDIS.isMet())("Redis Cluster loses the writes of a shard's isolated primary", async () => {
-    const nemesis = 'churn:hosts=shard2,kinds=isolate,interval=1s,duration=12s';
-    const { code, out } = await run(
-      'redis-cluster',
-      `--param roles=true --nemesis ${nemesis} --failover 4s --time-limit 12s`,
-    );
-    expect(out).toMatch(/\blost\b/);
-    expect(code).toBe(1);
-  });
+  test.runIf(REDIS.isMet())(
+    "Redis Cluster loses the writes of a shard's isolated primary",
+    { tags: ['nightly'] },
+    async () => {
+      const nemesis = 'churn:hosts=shard2,kinds=isolate,interval=1s,duration=12s';
+      const { code, out } = await run(
+        'redis-cluster',
+        `--param roles=true --nemesis ${nemesis} --failover 4s --time-limit 12s`,
+      );
+      expect(out).toMatch(/\blost\b/);
+      expect(code).toBe(1);
+    },
+  );
 });

@@ -27,7 +27,13 @@ async function run(bug: string, ...flags: string[]) {
 }
 
 test('a correct server passes although kills leave indeterminate requests', async () => {
-  const { code, out } = await run('none', '--nemesis', 'kill:interval=200ms,duration=50ms');
+  const { code, out } = await run(
+    'none',
+    '--nemesis',
+    'kill:interval=200ms,duration=50ms',
+    '--time-limit',
+    '2s',
+  );
   expect(out).toMatch(
     /3 of 3 commands succeeded \d+ responses and \d+ dumps equal those of the reference node/,
   );
@@ -36,13 +42,18 @@ test('a correct server passes although kills leave indeterminate requests', asyn
   expect(code).toBe(0);
 });
 
-test('a write that a power loss discards differs from the reference node', async () => {
-  const { out } = await run('unsynced', '--nemesis', 'disk:kinds=lose-unsynced,interval=500ms,duration=50ms');
-  expect(out).toContain('✗ wrong-contents');
-});
-
 test('a command that is not replicated makes the replicas unequal', async () => {
-  const { out } = await run('unreplicated', '--nemesis', 'none', '--nodes', '2', '--concurrency', '2');
+  const { out } = await run(
+    'unreplicated',
+    '--nemesis',
+    'none',
+    '--nodes',
+    '2',
+    '--concurrency',
+    '2',
+    '--time-limit',
+    '1s',
+  );
   expect(out).toContain('✗ unequal-replicas');
 });
 

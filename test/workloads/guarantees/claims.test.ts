@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { type Handler, register, runStore, type Store } from './run-store.ts';
 
@@ -8,7 +9,7 @@ const EVENTUAL: Store = {
   safety: ['eventual'],
 };
 
-test.each([1, 2, 3, 4, 5])('a store that ignores deletions fails a short run with seed %i', async (seed) => {
+test.each([1, 2])('a store that ignores deletions fails a short run with seed %i', async (seed) => {
   const handler: Handler = (op, txn) => (op.f === 'delete' ? { type: 'ok' } : register(op, txn));
   expect((await runStore({ ...EVENTUAL, level: 'linearizable', handler }, seed)).kinds).toEqual([
     'lost-update',

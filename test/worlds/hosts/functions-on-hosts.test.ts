@@ -1,3 +1,4 @@
+// @module-tag slow
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';

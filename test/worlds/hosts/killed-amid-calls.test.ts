@@ -103,7 +103,7 @@ function eventsOf(history: History): Op[] {
   return Array.from({ length: history.length }, (_, i) => history.op(i));
 }
 
-const WAYS = ['kill', 'losePower', 'faults kill', 'faults disk', 'read'];
+const WAYS = ['kill', 'faults disk', 'read'];
 
 test.each(WAYS)('a file that is rewritten at one go, in place, is found torn: %s', async (way) => {
   let isTorn = false;

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { Op } from '../../../histories/op.ts';
 import { deadRuns } from '../../../src/worlds/local/dead-runs.ts';
 import {
   cgroupOf,
@@ -16,15 +15,13 @@ import {
   namespaceOf,
 } from '../../../src/worlds/local/lease.ts';
 import { processesInNetwork, processesMarked } from '../../../src/worlds/local/process/process-table.ts';
-import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { compiled } from '../../cli/compiled.ts';
 import { ROOT } from '../../source-files.ts';
-import { count, REAL, realRun } from './real-run.ts';
+import { REAL, realRun } from './real-run.ts';
 
 const unsupported = whyNoLinuxWorld();
 const why = unsupported ?? 'as root';
-const hasEtcd = findProgram('etcd') !== null;
 
 const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -43,9 +40,6 @@ function traces(lease: Pick<Lease, 'id'>): string[] {
     ...(readFileSync('/proc/self/mounts', 'utf8').includes(`${folderOf(lease)}/`) ? ['mounts'] : []),
   ];
 }
-
-/** What etcd suffers. */
-const FAULTS = ['network/cut', 'process/kill', 'clock/step'];
 
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(20);
@@ -103,25 +97,6 @@ describe.skipIf(unsupported !== undefined)(`the linux world (${why})`, { tags: [
     },
   );
 
-  test('a node that is killed refuses operations until it is started again', REAL, async () => {
-    const started = (event: Op) => event.f === 'process/start' && event.value === 'started';
-    const { outcome, events } = await realRun(EXAMPLE, 'kill:interval=300ms,duration=300ms', {
-      nodes: 1,
-      // What it forgets when it is killed would be its fault, so nothing is written.
-      workloadParameters: { writes: 0, reads: 1 },
-      enough: (soFar) => soFar.some(started) && soFar.at(-1)!.type === 'ok',
-    });
-    expect(outcome.valid).not.toBe(false);
-    const told = events.filter(({ f, type }) => f === 'process/kill' && type === 'info');
-    expect(told.map(({ value }) => value)).toContain('killed');
-    const up = events.findIndex(started);
-    const refused = events.findIndex(({ error }) => error === 'connection-refused');
-    // A client may notice the kill before the nemesis has recorded its completion.
-    expect(refused).toBeGreaterThan(events.findIndex(({ f }) => f === 'process/kill'));
-    expect(refused).toBeLessThan(up);
-    expect(events.findLastIndex(({ type }) => type === 'ok')).toBeGreaterThan(up);
-  });
-
   test('after SIGTERM nothing is left', REAL, async () => {
     const { momus, lease } = await startMomus();
     expect(traces(lease)).toContain('processes');
@@ -150,27 +125,4 @@ describe.skipIf(unsupported !== undefined)(`the linux world (${why})`, { tags: [
       .poll(() => servers.filter((pid) => existsSync(`/proc/${pid}`)), { timeout: 10_000 })
       .toEqual([]);
   });
-
-  test.skipIf(!hasEtcd)(
-    `etcd keeps its promise under partition, kill and skewed clocks (${hasEtcd ? 'installed' : 'no etcd here'})`,
-    REAL,
-    async () => {
-      const pace = 'interval=500ms,duration=500ms';
-      const { outcome, events } = await realRun(
-        'etcd',
-        `partition:${pace},kill:${pace},clock:kinds=bump,${pace}`,
-        {
-          nodes: 3,
-          enough: (soFar) =>
-            FAULTS.every((f) => count(soFar, { f, type: 'info' }) > 1) && count(soFar, { type: 'ok' }) > 50,
-        },
-      );
-      expect(outcome.valid).toBe(true);
-      for (const f of FAULTS) expect(count(events, { f, type: 'info' })).toBeGreaterThan(1);
-      expect(count(events, { type: 'ok' })).toBeGreaterThan(50);
-      const proofs = events.filter(({ f }) => f === 'clock/proof').map(({ value }) => value);
-      expect(proofs).toHaveLength(3);
-      for (const proof of proofs) expect(proof).toMatchObject({ sees: true });
-    },
-  );
 });

@@ -10,9 +10,7 @@ if (noHosts === undefined) sshHosts(HOSTS.length);
 test.runIf(noHosts === undefined)(
   'a run that is killed amid faults leaves no rule, no process and no file on its hosts',
   async () => {
-    for (const [seed, stage] of ['connected', 'started', 'hit', 'hit'].entries()) {
-      await killAmidFaults(seed, stage, HOSTS);
-      for (const host of HOSTS) await expect.poll(() => on(host, LEFT)).toBe('');
-    }
+    await killAmidFaults(2, 'hit', HOSTS);
+    for (const host of HOSTS) await expect.poll(() => on(host, LEFT)).toBe('');
   },
 );

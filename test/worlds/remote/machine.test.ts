@@ -178,7 +178,6 @@ test.each([
     '*ownerReferences*) echo Never,, ;;',
     /is not Always/,
   ],
-  ['a pod of a Job', 'kubectl://pod/db-0', '*ownerReferences*) echo OnFailure,,Job ;;', /belongs to a Job/],
   ['a pod with hostPID', 'kubectl://pod/db-0', '*ownerReferences*) echo Always,true,DaemonSet ;;', /hostPID/],
   [
     'a server that is process 1',

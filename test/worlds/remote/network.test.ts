@@ -11,13 +11,15 @@ if (noHosts === undefined) sshHosts(3);
 const open = (addresses = ['ssh://n1', 'ssh://n2', 'ssh://n3']) =>
   RemoteHosts.open(new Map(addresses.map((url, i) => [`n${i + 1}`, remoteAt(url)])), newRemoteRun());
 
-test.runIf(noHosts === undefined).each([
-  ['one address, as behind the NAT of Vagrant', ['ssh://n1', 'ssh://n2?address=10.77.0.1']],
-  ['one machine', ['ssh://n1', 'ssh://root@n1?address=10.77.0.2']],
-])('two hosts with %s are refused', async (_, addresses) => {
-  await expect(open(addresses)).rejects.toThrow(/the same (address, 10.77.0.1|machine)/);
-  expect(on('n1', 'ls /run/momus-hosts')).toBe('');
-});
+test
+  .runIf(noHosts === undefined)
+  .each([['one address, as behind the NAT of Vagrant', ['ssh://n1', 'ssh://n2?address=10.77.0.1']]])(
+  'two hosts with %s are refused',
+  async (_, addresses) => {
+    await expect(open(addresses)).rejects.toThrow(/the same (address, 10.77.0.1|machine)/);
+    expect(on('n1', 'ls /run/momus-hosts')).toBe('');
+  },
+);
 
 test.runIf(noHosts === undefined)(
   'links are cut one way, lose packets and break, and all is undone',

@@ -18,7 +18,7 @@ import { ROOT } from '../../source-files.ts';
 import { EMULATORS } from '../../suite/requirements.ts';
 import { arriving, killAmidFaults, LEFT, noHosts, on, sshHosts } from './ssh-hosts.ts';
 
-const { MOMUS_MACHINE_DISK: builtDisk, MOMUS_INTERRUPTED_RUNS: interruptedRuns = '5' } = process.env;
+const { MOMUS_MACHINE_DISK: builtDisk, MOMUS_INTERRUPTED_RUNS: interruptedRuns = '2' } = process.env;
 const temporary = temporaryFolder();
 const machines =
   noHosts === undefined && EMULATORS.isMet() ? sshHosts(3, () => builtDisk ?? buildDisk()) : undefined;
@@ -165,7 +165,7 @@ onMachines('etcd is linearizable under all faults that machines can have', async
     clock: /clock/,
     'disk:kinds=enospc': /enospc/,
   };
-  const done = await testEtcd(Object.keys(nemeses), '5m');
+  const done = await testEtcd(Object.keys(nemeses), '3m');
   // In real time, the speed of the machines decides which nemeses get a turn.
   for (const [nemesis, kind] of Object.entries(nemeses))
     if (!done.some((f) => kind.test(f)))

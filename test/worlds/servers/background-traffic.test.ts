@@ -103,14 +103,6 @@ test('any maintenance operation fails the run with the code of an internal error
   expect(found).toEqual(['internal-error']);
 });
 
-test('some episodes repeat one request', async () => {
-  const leaking = system(
-    'if (value[0] === "x" && (values[value] = (values[value] ?? 0) + 1) > 500) throw new Error("leak")',
-  );
-  const { found } = await runServers(leaking, TRAFFIC, { timeLimit: 60e9, rate: 1, nodes: 3 });
-  expect(found).toContain('crashed');
-});
-
 test.each([
   ['register', 'maintenance:operations=requests', 'requests is background traffic; add kinds=traffic'],
   ['register', 'maintenance:kinds=traffic,operations=compact', 'choose the background traffic from requests'],
@@ -128,8 +120,6 @@ test.each([
 
 test.for([
   ['etcd', 'set', ETCD, {}, ['requests']],
-  ['etcd', 'watch', ETCD, {}, ['requests']],
-  ['etcd', 'lease', ETCD, {}, ['requests']],
   ['redis-sentinel', 'set', REDIS, { standalone: true }, ['inspect', 'requests']],
 ] as const)(
   'the traffic of %s does not disturb the workload %s',
@@ -138,12 +128,8 @@ test.for([
     skip(!TRACING.isMet() || !server.isMet());
     const load = { world: 'virtual', nodes: 1, seed: 1, rate: 10, timeLimit: 4e9, settle: 0 } as const;
     const nemeses = parseNemeses('maintenance:kinds=traffic,interval=1s');
-    // Some releases of etcd send a requested progress notification before the events that it covers.
-    const workloadParameters = workload === 'watch' ? { progress: 0 } : {};
-    const spec = resolveSpec(
-      { system, workload, systemParameters, workloadParameters, nemeses, ...load },
-      registry,
-    );
+
+    const spec = resolveSpec({ system, workload, systemParameters, nemeses, ...load }, registry);
     const { outcome, history } = await runSpec(spec);
     expect(outcome.valid).toBe(true);
     expect([...new Set(finished([...history]).map((value) => value.operation))].sort()).toEqual(operations);

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import type { Observation } from '../../../src/core/world/world.ts';

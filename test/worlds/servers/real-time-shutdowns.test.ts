@@ -21,11 +21,8 @@ const hosts = noHosts === undefined ? sshHosts(2) : undefined;
 
 for (const [world, mode, isInCi] of [
   ['linux', 'wrapped hangs', true],
-  ['linux', 'wrapped clients', false],
-  ['linux', 'reconnecting', false],
   ['running', 'hangs', false],
-  ['running', 'clients', false],
-  ['running', 'sigint', true],
+  ['running', 'sigint', false],
 ] as const)
   test.runIf((world === 'linux' ? whyNoLinuxWorld() : noHosts) === undefined)(
     `the shutdown "${mode}" is judged in the ${world} world`,

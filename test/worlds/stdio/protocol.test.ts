@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag serial
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

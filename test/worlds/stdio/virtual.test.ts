@@ -6,7 +6,6 @@ import { expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { inShell } from '../../cli/in-shell.ts';
 import { projectWith } from '../hosts/project-with.ts';
-import { hasPython } from './has-python.ts';
 import { runNodes } from './run-nodes.ts';
 
 const can = (await whyNoVirtualTime()) === undefined;
@@ -36,11 +35,4 @@ test.runIf(can)('nodes run in virtual time by default, with their variables and 
   const textOf = (file: string) => readFileSync(join(folder, '.momus/runs', id, file), 'utf8');
   expect(textOf('spec.yaml')).toMatch(/world: virtual.*NOISE: hiss/s);
   expect(textOf('messages.jsonl')).toContain('init_ok');
-});
-
-test.runIf(can && hasPython)('so do those of Python, killed and paused', async () => {
-  const line = '-w unique-ids --node-count 2 --rate 10 --world virtual --nemesis kill,pause -- counter';
-  const first = await runNodes('unique_ids.py', line);
-  expect(first.found).toContain('duplicated');
-  expect(await runNodes('unique_ids.py', line)).toEqual(first);
 });

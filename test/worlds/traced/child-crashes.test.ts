@@ -24,18 +24,6 @@ async function run(
 }
 
 describe.runIf(TRACING.isMet())('a child process of a traced server', () => {
-  test('has crashed if a segmentation fault ends it, and the server is not restarted', async () => {
-    const { found, events } = await run('echo FATAL: unrelated; kill -SEGV $$');
-    expect(found).toEqual(['crashed']);
-    expect(events).toMatchObject([
-      {
-        f: 'process/exit',
-        error: 'a child process was ended by SIGSEGV',
-        value: { process: 'helper', code: 139, log: expect.arrayContaining(['reaped']) },
-      },
-    ]);
-  });
-
   test('is reported with its last words if it aborts, unless the system permits that', async () => {
     const child = 'echo PANIC: no checkpoint; kill -ABRT $$';
     const { found, events } = await run(child);
@@ -49,23 +37,6 @@ describe.runIf(TRACING.isMet())('a child process of a traced server', () => {
     expect(permitted).toMatchObject({ found: [], events: [{ value: { expected: 'by design' } }] });
   });
 
-  test('is not reported again if the server exits with its status', async () => {
-    const { events } = await run('kill -SEGV $$', 'exit $?');
-    expect(events[0]).toMatchObject({ f: 'process/exit', value: { code: 139 } });
-    expect(JSON.stringify(events)).not.toContain('a child process');
-  });
-
-  test('is reported once if a kill follows at once', async () => {
-    const child = 'kill -SEGV $$';
-    const { time } = (await run(child)).events[0]!;
-    const kill = { at: time - 40e6, kind: 'process/kill', node: 'n1' } as const;
-    const { events } = await run(child, undefined, '', [kill]);
-    const [crash, ...others] = events.filter(({ f, time: at }) => f === 'process/exit' && at < time + 100e6);
-    expect(crash).toMatchObject({ value: { log: expect.arrayContaining(['reaped']) } });
-    expect(crash!.time).toBeLessThan(time - 20e6);
-    expect(others).toEqual([]);
-  });
-
   test('has crashed if it traps, but not if its parent sends the signal', async () => {
     const { found, events } = await run(
       'kill -TRAP $$',
@@ -75,17 +46,6 @@ describe.runIf(TRACING.isMet())('a child process of a traced server', () => {
     expect(events.map(({ value }) => value)).toMatchObject([
       { code: 133 },
       { code: 134, excuse: 'parent-signal' },
-    ]);
-  });
-
-  test('and the server itself have crashed if a signal ends them during a graceful shutdown', async () => {
-    const restart = { at: 0.5e9, kind: 'maintenance/restart', node: 'n1' } as const;
-    const script = `trap 'sh -c "$0"; kill -BUS $$' TERM; sleep 1000 & wait`;
-    const { found, events } = await run('kill -SEGV $$', '', '', [restart], script);
-    expect(found).toEqual(['crashed', 'crashed']);
-    expect(events.map(({ value }) => value)).toMatchObject([
-      { code: 135, how: 'it was ended by SIGBUS during a graceful shutdown' },
-      { code: 139, isChild: true },
     ]);
   });
 

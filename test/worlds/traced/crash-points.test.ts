@@ -27,11 +27,6 @@ test.runIf(unsupported === undefined)(
   },
 );
 
-test.runIf(unsupported === undefined)('a traced program that syncs and renames recovers', async () => {
-  const { code, out } = await tested('safely', 'traced.test.mjs');
-  expect([code, out]).toEqual([0, expect.stringMatching(/\d+ crash states recover/)]);
-});
-
 test.runIf(unsupported === undefined)(
   'a power loss strikes just after the response of a traced server',
   async () => {

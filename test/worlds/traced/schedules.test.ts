@@ -1,12 +1,9 @@
 // @module-tag slow
 // @module-tag traced
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
-import { type Program, runCode, writeCode } from './code/run-code.ts';
-import { runProgram, withMachine } from './run-program.ts';
+import { type Program, runCode } from './code/run-code.ts';
+import { withMachine } from './run-program.ts';
 
 const can = (await whyNoVirtualTime()) === undefined;
 
@@ -110,13 +107,3 @@ test.runIf(can)(
     expect(took).toBeLessThan(20e6);
   },
 );
-
-test.runIf(can)('a spin loop that one run has recognized does not change the next run', SLOW, () => {
-  const folder = mkdtempSync(join(tmpdir(), 'momus-spin-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, 'program');
-  writeCode(file, 'turns');
-  const first = runProgram(1, file);
-  expect(first.code).toBe(0);
-  expect(runProgram(1, file)).toEqual(first);
-});

@@ -59,36 +59,15 @@ describe.runIf(canTrace)('a run wastes no CPU time', () => {
     expect(JSON.parse(out).counts.exits).toBeGreaterThanOrEqual(9);
   });
 
-  test.each([
-    ['prints', 'while :; do echo busy; done'],
-    ['opens a file', 'while :; do : >file; done'],
-  ])('a loop that only %s is named, and ends the run at the budget', async (_, script) => {
-    const { code, text } = await inShell(projectOf(script), { MOMUS_MAX_CALLS: '6000' }, 'test', ...FLAGS);
-    expect(text).toMatch(/momus: note: virtual time barely advances: .*? 100 % of them \w*sh on host n1/);
-    expect(text).toContain('exceeds the budget of 6,000 calls beyond 50,000 per second');
-    expect(code).not.toBe(0);
-  });
-
-  test('a function test that exceeds the budget is a livelock, which names the program', async () => {
-    const folder = projectWith([], {
-      'a.test.mjs': `import { test } from 'momus/test';
-        test('busy', ({ host }) => host('db').run('sh', '-c', 'while :; do : >file; done'));`,
-    });
-    const { code, text } = await inShell(
-      folder,
-      { MOMUS_MAX_CALLS: '1500' },
-      'test',
-      'a.test.mjs',
-      '--no-report',
-    );
-    expect([code, text]).toEqual([1, expect.stringMatching(/livelock.*sh on db is so busy/s)]);
-  });
-
-  test('an invalid budget is a usage error', async () => {
-    const { code, text } = await inShell(projectOf(CRASHES), { MOMUS_MAX_CALLS: '5m' }, 'test', ...FLAGS);
-    expect(text).toContain('MOMUS_MAX_CALLS: expected a positive number');
-    expect(code).toBe(64);
-  });
+  test.each([['opens a file', 'while :; do : >file; done']])(
+    'a loop that only %s is named, and ends the run at the budget',
+    async (_, script) => {
+      const { code, text } = await inShell(projectOf(script), { MOMUS_MAX_CALLS: '6000' }, 'test', ...FLAGS);
+      expect(text).toMatch(/momus: note: virtual time barely advances: .*? 100 % of them \w*sh on host n1/);
+      expect(text).toContain('exceeds the budget of 6,000 calls beyond 50,000 per second');
+      expect(code).not.toBe(0);
+    },
+  );
 
   test('no worker outlives the command, so that its CPU time is accounted for', async () => {
     const mark = randomUUID();

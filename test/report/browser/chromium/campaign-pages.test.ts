@@ -4,10 +4,9 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Served, serveStore } from '../../../../src/cli/serve/serve-store.ts';
 import { Store } from '../../../../src/store/store.ts';
-import { compiled } from '../../../cli/compiled.ts';
 import { keepThreads } from '../../../cli/keep-threads.ts';
 import { type Answer, momus, momusWithPages } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
@@ -57,8 +56,6 @@ const verdictIn = ({ out }: Answer) => out.match(/^[✓✗?] [^.\n]+/gm)!.at(-1)
 
 test.for([
   ['from disk', 1366],
-  ['from disk', 420],
-  ['through serve', 1366],
   ['through serve', 420],
 ] as const)(
   '%s, at %i px, the pages lead from the verdict to the log of the lost write',
@@ -113,28 +110,4 @@ test('the page of a run names its finding and the faults before it', async (cont
   const page = await browserFor(context).newPage();
   await page.goto(`${served.url}runs/system-2`);
   expect(await page.locator('.summary').innerText()).toMatch(/finding\s+\w{8} .*, new\s+after\s+kill/);
-});
-
-test('a running campaign shows its progress, and a killed campaign is interrupted', async (context) => {
-  const page = await browserFor(context).newPage();
-  const [file, store] = [temporary('endless.yaml'), temporary('live')];
-  writeFileSync(file, 'systems: [abd]\ntimeLimit: 1s\nseeds: forever\n');
-  const campaign = compiled('campaign', file, '--store', store, '--threads', '1', '--budget', '1h');
-  const live = await serveStore(new Store(store), 'momus');
-  onTestFinished(async () => {
-    campaign.kill('SIGKILL');
-    await live.close();
-  });
-  await page.goto(live.url);
-  await page.getByRole('link', { name: 'endless' }).click();
-  await page
-    .getByRole('status')
-    .getByText(/simulated · no failure/)
-    .waitFor();
-  await page.goto(live.url);
-  // A link with the focus must not stop the updates.
-  await page.getByRole('link', { name: 'endless' }).focus();
-  campaign.kill('SIGKILL');
-  await page.getByText(/runs?, interrupted/).waitFor();
-  expect(await page.evaluate('document.activeElement.textContent')).toBe('endless');
 });

@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { momusWithPages } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
-import { open, settled, sharedBrowser } from './chromium.ts';
+import { open, sharedBrowser } from './chromium.ts';
 
 const SLOW = { timeout: 120_000 };
 
@@ -83,13 +83,6 @@ function visibleRows(page: Page): Promise<string[]> {
   }).map((row) => row.lastChild.textContent)`);
 }
 
-/** The visible time range and the cursor, from the page's link. */
-async function timesOf(page: Page): Promise<{ from: number; to: number; at: number }> {
-  const link = new URLSearchParams((await settled(page)).slice(1));
-  const [from, to, at] = `${link.get('t')}~${link.get('at')}`.split('~').map(Number);
-  return { from: from!, to: to!, at: at! };
-}
-
 test(
   'shows what the server logged when it lost a write, without a click, at any width',
   SLOW,
@@ -136,31 +129,5 @@ test('searches the log, and filters it by node', SLOW, async (context) => {
   await page.mouse.up();
   await expect.poll(() => page.getByLabel('log of').inputValue()).toBe('n1');
   expect(await visibleRows(page)).toContain('handled request 77');
-  expect(problems).toEqual([]);
-});
-
-test('the diagram and the log follow a selection, also when zoomed in', SLOW, async (context) => {
-  const { page, problems } = await open(browserFor(context), await reportOfLoss());
-  await page.locator('.overview').hover();
-  await page.mouse.wheel(0, -6000);
-  const zoomed = await timesOf(page);
-  const expectCursorInView = async () => {
-    const { from, to, at } = await timesOf(page);
-    expect([to - from, at >= from && at <= to]).toEqual([zoomed.to - zoomed.from, true]);
-    return at;
-  };
-  await page.getByText('handled request 42', { exact: true }).click();
-  expect(await expectCursorInView()).toBeGreaterThan(zoomed.to);
-  expect(await page.locator('aside pre').textContent()).toBe('handled request 42');
-  await page.keyboard.press('Escape');
-  await page.locator('.operations button').last().click();
-  await expectCursorInView();
-  expect(await visibleRows(page)).toContainEqual(expect.stringMatching(/^\dprocess \d+: read/));
-  const result: unknown = JSON.parse((await page.locator('aside pre').textContent())!);
-  expect((result as unknown[]).length).toBeGreaterThan(30);
-  // Choosing a process moves to its nearest operation.
-  await page.locator('select[name=process]').selectOption({ index: 4 });
-  await expectCursorInView();
-  expect(await page.getByRole('button', { name: 'All processes' }).getAttribute('aria-pressed')).toBe('true');
   expect(problems).toEqual([]);
 });

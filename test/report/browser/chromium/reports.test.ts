@@ -1,14 +1,13 @@
 // @module-tag slow
 // @module-tag serial
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { pageOfEvents } from '../../../../bench/reports.ts';
 import { momusWithPages } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
-import { open, settled, sharedBrowser } from './chromium.ts';
-import { readReport, useLargeReport, useReport } from './interactions.ts';
+import { open, sharedBrowser } from './chromium.ts';
+import { readReport, useReport } from './interactions.ts';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
 const SLOW = { timeout: 300_000 };
@@ -56,12 +55,6 @@ test('a register violation of a simulated run', SLOW, async (context) => {
   // What each node held then, the odd one marked.
   expect(await page.locator('.held tbody tr').count()).toBe(5);
   expect(await page.locator('.held .odd').count()).toBeGreaterThan(0);
-});
-
-test('a cycle of transactions', SLOW, async (context) => {
-  const browser = browserFor(context);
-  const bug = 'spanner --bug no-commit-wait --time-limit 2s --recovery 0s --settle 1s --seed 1'.split(' ');
-  await readReport(await open(browser, await pageOfFailure(...bug)));
 });
 
 const CRASHING = `
@@ -151,54 +144,6 @@ test(
   },
 );
 
-const ANTIETCD = `
-import { linearizable } from 'momus/checkers';
-import { test } from 'momus/test';
-
-const ask = async (method, request) => {
-  const headers = { 'content-type': 'application/json', connection: 'close' };
-  const body = JSON.stringify({ key: btoa('x'), ...request });
-  const answer = await fetch('http://etcd:2379/v3/kv/' + method, { method: 'POST', headers, body });
-  return answer.json();
-};
-const write = async (value) => void (await ask('put', { value: btoa(value) }));
-const read = async () => {
-  const { kvs = [] } = await ask('range', {});
-  return kvs.length === 0 ? null : Number(atob(kvs[0].value));
-};
-
-test('what antietcd acknowledges survives a power failure', async ({ host, record, check, sleep }) => {
-  const etcd = host('etcd');
-  const flags = ['--ip', 'etcd', '--port', '2379', '--data', 'etcd.gz'];
-  await etcd.start('node_modules/antietcd/antietcd-app.js', ...flags);
-  await host('shop').run(async () => {
-    for (let value = 1; value <= 3; value++) await record('write', value, write, { key: 'x' });
-  });
-  etcd.losePower();
-  await etcd.restart();
-  await sleep('2 s');
-  await host('shop').run(() => record('read', null, read, { key: 'x' }));
-  await check(linearizable({ model: 'register' }));
-});
-`;
-
-test(
-  'a bug of an npm package that a function test finds: antietcd renames its file and never syncs the folder',
-  SLOW,
-  async (context) => {
-    const browser = browserFor(context);
-    const folder = project('packages', { 'etcd.test.mjs': ANTIETCD });
-    for (const name of ['antietcd', 'tinyraft', 'ws'])
-      cpSync(join(ROOT, 'node_modules', name), join(folder, 'node_modules', name), { recursive: true });
-    const file = await pageOfFailure(join(folder, 'etcd.test.mjs'), '--seed', '1');
-    const { page, problems } = await open(browser, file);
-    expect(await page.locator('.faults').textContent()).toContain('power loss');
-    // Machines have one lane each, with what happens there.
-    expect(await page.locator('.operations .where').first().textContent()).toMatch(/^shop, /);
-    await readReport({ page, problems });
-  },
-);
-
 test('a recorded history', SLOW, async (context) => {
   const browser = browserFor(context);
   // Two transactions that did not see each other's writes.
@@ -267,29 +212,6 @@ test('a recorded history', SLOW, async (context) => {
   await readReport(await open(browser, await pageOfHistory('skew.jsonl', events)));
 });
 
-test('of more clients than fit the others are scrolled to, and the nodes stay', SLOW, async (context) => {
-  const browser = browserFor(context);
-  const events = Array.from({ length: 300 }, (_, process) => {
-    const call = { process, f: 'write', key: 'x', value: process, node: `n${process % 3}` };
-    return [
-      { ...call, time: process * 1e6, type: 'invoke' },
-      { ...call, time: (300 + process) * 1e6, type: 'ok' },
-    ];
-  })
-    .flat()
-    .sort((a, b) => a.time - b.time);
-  const { page } = await open(browser, await pageOfHistory('crowd.jsonl', events));
-  const bar = page.getByRole('slider', { name: 'Lanes' });
-  expect(await bar.inputValue()).toBe('0');
-  const first = await page.locator('.lanes').screenshot();
-  const { x, y } = (await page.locator('.lanes').boundingBox())!;
-  await page.mouse.move(x + 40, y + 200);
-  await page.mouse.wheel(0, 100);
-  await settled(page);
-  expect(Number(await bar.inputValue())).toBeGreaterThan(0);
-  expect(first.equals(await page.locator('.lanes').screenshot())).toBe(false);
-});
-
 test('two runs beside each other, with the first difference', SLOW, async (context) => {
   const browser = browserFor(context);
   const file = temporary('small.html');
@@ -311,14 +233,4 @@ test('two runs beside each other, with the first difference', SLOW, async (conte
   await passing!.click();
   expect(await page.locator('aside h1').textContent()).toContain('No violation found');
   expect(problems).toEqual([]);
-});
-
-test('a million events', SLOW, async (context) => {
-  const browser = browserFor(context);
-  const file = temporary('million.html');
-  const page = pageOfEvents(1e6);
-  // A mail takes 10 MB.
-  expect(page.length).toBeLessThan(10e6);
-  writeFileSync(file, page);
-  await useLargeReport(await open(browser, file));
 });

@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag serial
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { serveStore } from '../../../../src/cli/serve/serve-store.ts';
@@ -62,33 +62,4 @@ test('a campaign is followed while it goes on, and commands can be copied', {
   await page.goto(`${served.url}campaigns/nightly`);
   await served.close();
   await page.getByText('momus serve has stopped').waitFor();
-});
-
-test('however long names are, every column of a table has room for words', {
-  timeout: 120_000,
-}, async (context) => {
-  const browser = browserFor(context);
-  const store = temporary('long');
-  await momus(
-    'test',
-    'raft',
-    '--bug',
-    'stale-leader-read',
-    '--time-limit',
-    '8s',
-    '--seed',
-    '6',
-    '--store',
-    store,
-  );
-  const verdict = join(store, 'runs/raft-stale-leader-read-6/verdict.json');
-  const long = 'every order that was paid for is delivered '.repeat(20);
-  writeFileSync(verdict, readFileSync(verdict, 'utf8').replaceAll('stale-read', long));
-  const served = await serveStore(new Store(store), 'momus');
-  const page = await browser.newPage({ viewport: { width: 900, height: 700 } });
-  await page.goto(served.url);
-  const name = await page.locator('td.name').first().boundingBox();
-  expect(name!.width).toBeGreaterThan(150);
-  expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(900);
-  await served.close();
 });

@@ -22,7 +22,7 @@ const temporary = temporaryFolder();
 interface Case {
   readonly system: string;
   readonly requires: needs.Requirement;
-  /** Whether CI tests the first value of each setting. The nightly tier tests the other values. */
+  /** Whether CI tests the first value of each setting. The nightly tier tests the first value that CI does not. */
   readonly isCheap?: boolean;
   readonly parameters?: Readonly<Record<string, string>>;
   readonly input?: Omit<SpecInput, 'system' | 'seed'>;
@@ -47,7 +47,6 @@ const CASES: readonly Case[] = [
   {
     system: 'etcd',
     requires: needs.ETCD,
-    isCheap: true,
     parameters: { settings: 'logger=zap' },
     input: RESTART,
   },
@@ -64,7 +63,6 @@ const CASES: readonly Case[] = [
   {
     system: 'postgres',
     requires: needs.POSTGRES,
-    isCheap: true,
     parameters: { replication: 'none' },
     unused: /^patroni\./,
   },
@@ -166,7 +164,7 @@ test('every built-in server with drawn settings has a probe and a case', () => {
 describe.runIf(needs.TRACING.isMet())('every drawn setting takes effect', () => {
   for (const one of CASES) {
     const drawn = drawnBy(one.system).filter(([name]) => !one.unused?.test(name));
-    for (let round = 0; drawn.some(([, values]) => round < values.length); round++)
+    for (const round of one.isCheap ? [0, 1] : [0])
       test.runIf(one.requires.isMet())(
         `${one.system} with ${JSON.stringify(one.parameters ?? {})}, value ${round + 1}`,
         { timeout: 900_000, ...nightlyUnless(one.isCheap === true && round === 0) },

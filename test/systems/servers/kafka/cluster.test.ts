@@ -67,9 +67,9 @@ describe.runIf(KAFKA.isMet() && TRACING.isMet())('real Kafka', () => {
     for (const operation of Object.keys(MAINTENANCE)) expect(done).toContainEqual({ operation });
   });
 
-  test.each(['classic', 'consumer'])('with fsync, %s groups survive faults', NIGHTLY, async (protocol) => {
+  test('with fsync, groups of the consumer protocol survive faults', NIGHTLY, async () => {
     const { code, text } = await run(
-      `--seed 1 --runs 3 --param fsync=true --param group-protocol=${protocol}
+      `--seed 1 --param fsync=true --param group-protocol=consumer
        --nemesis partition:interval=6s,duration=5s,disk:kinds=lose-unsynced,interval=8s,duration=1s`,
     );
     expect(code, text).toBe(0);
@@ -85,14 +85,14 @@ describe.runIf(KAFKA.isMet() && TRACING.isMet())('real Kafka', () => {
   });
 
   test('a late request breaks transactions with transaction.version 1, but not with 2', NIGHTLY, async () => {
-    const withVersion = (version: number) =>
+    const withVersion = (version: number, runs: number) =>
       run(
-        `--seed 1 --runs 6 --bail --param settings=transaction.version=${version} --timeout 3s
+        `--seed 1 --runs ${runs} --bail --param settings=transaction.version=${version} --timeout 3s
          --workload kafka:transactions=0.9,aborts=0.5,pause=400ms,sends=0.8,subscribes=0
          --nemesis reconnect:kind=late-requests,between=clients,interval=500ms,duration=200ms`,
       );
-    expect((await withVersion(1)).text).toMatch(/aborted-read|lost-write/);
-    expect(await withVersion(2)).toMatchObject({ code: 0 });
+    expect((await withVersion(1, 6)).text).toMatch(/aborted-read|lost-write/);
+    expect(await withVersion(2, 2)).toMatchObject({ code: 0 });
   });
 
   test('a rolling upgrade from 4.0.1 ends with a new metadata version', NIGHTLY, async () => {

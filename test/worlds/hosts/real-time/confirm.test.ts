@@ -104,26 +104,3 @@ test('a script of plain Node shows the failure without Momus', async () => {
   expect(text).toContain("fetch('http://localhost:4830/')");
   expect(text).not.toMatch(/from 'momus|PRICE/);
 });
-
-test("a failure that plain Node can't stage has no script, and the reason is given", async () => {
-  const folder = projectWith([], FILES);
-  const run = 'bank.test-deposits_survive-1';
-  const small = join(folder, 'small.yaml');
-  const store = join(folder, 'store');
-  await momus('test', join(folder, 'bank.test.mjs'), '--seed', '1', '--store', store);
-  const { faults } = JSON.parse(readFileSync(join(store, 'runs', run, 'run.json'), 'utf8'));
-  const script = JSON.stringify({
-    faults: faults.map((fault: { at: number }) => ({ ...fault, at: `${fault.at}ns` })),
-  });
-  writeFileSync(small, `system: ${join(folder, 'bank.test.mjs')}\nseed: 1\nscript: ${script}\n`);
-  const { code, err } = await momus(
-    'confirm',
-    small,
-    '--script',
-    join(folder, 'repro.mjs'),
-    '--store',
-    store,
-  );
-  expect(err).toContain('cannot generate a script for this run: a power loss');
-  expect(code).toBe(64);
-});

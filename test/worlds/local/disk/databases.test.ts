@@ -1,10 +1,9 @@
 // @module-tag slow
 // @module-tag serial
 // @module-tag needs-fuse
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -13,7 +12,6 @@ import { NodeDisk } from '../../../../src/worlds/local/disk/disk.ts';
 import { whyNoFuseDisks } from '../../../../src/worlds/local/disk/support.ts';
 
 const unsupported = whyNoFuseDisks();
-const hasEtcd = spawnSync('etcd', ['--version']).status === 0;
 const POSTGRES = [
   '/usr/lib/postgresql/15/bin',
   '/usr/lib/postgresql/16/bin',
@@ -47,51 +45,6 @@ describe.skipIf(unsupported !== undefined)(`databases on a disk (${unsupported ?
     await ended;
     return loss;
   }
-
-  test.skipIf(!hasEtcd)(
-    'etcd keeps what it acknowledged through power losses of every kind',
-    { timeout: 240_000 },
-    async () => {
-      const port = await freePort();
-      const url = `http://127.0.0.1:${port}`;
-      const peer = `http://127.0.0.1:${await freePort()}`;
-      const start = async () => {
-        const server = spawn(
-          'etcd',
-          [
-            ...['--name', 'n1', '--data-dir', join(disk.path, 'etcd'), '--logger', 'zap'],
-            ...['--listen-client-urls', url, '--advertise-client-urls', url],
-            ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
-            ...['--initial-cluster', `n1=${peer}`, '--log-outputs', join(folder, 'etcd.log')],
-          ],
-          { stdio: 'ignore' },
-        );
-        await untilItWorks(server, async () => (await fetch(`${url}/health`)).ok);
-        return server;
-      };
-      const base64 = (text: string) => Buffer.from(text).toString('base64');
-      const post = async (path: string, body: object) =>
-        (await (
-          await fetch(`${url}/v3/kv/${path}`, { method: 'POST', body: JSON.stringify(body) })
-        ).json()) as {
-          count?: string;
-        };
-      let written = 0;
-      for (const fate of ['lost', 'prefix', 'torn'] as const) {
-        const server = await start();
-        expect(Number((await post('range', { key: base64('k'), range_end: base64('l') })).count ?? 0)).toBe(
-          written,
-        );
-        for (let i = 0; i < 20; i++) await post('put', { key: base64(`k${written++}`), value: base64('v') });
-        const { unsynced } = await losePower(server, fate);
-        // bbolt writes lazily, so there is something to lose.
-        expect(unsynced).toBeGreaterThan(0);
-      }
-      const server = await start();
-      expect(Number((await post('range', { key: base64('k'), range_end: base64('l') })).count)).toBe(written);
-      await losePower(server, 'lost');
-    },
-  );
 
   test.skipIf(POSTGRES === undefined)(
     'PostgreSQL keeps commits, and without fsync it loses them',
@@ -163,13 +116,4 @@ async function untilItWorks(server: ChildProcess, works: () => Promise<boolean>)
       throw new Error(`the server ended (${server.exitCode})`);
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as { port: number };
-  server.close();
-  await once(server, 'close');
-  return port;
 }

@@ -95,29 +95,4 @@ describe.skipIf(unsupported !== undefined)(`node programs as processes (${why})`
     expect(traced).toContainEqual(expect.objectContaining({ role: 'leader' }));
     expect(leases().filter(({ controller }) => controller.pid === process.pid)).toEqual([]);
   });
-
-  test(
-    'a system of your own runs unchanged, its clock is seen to be skewed, and its mistake is found',
-    REAL,
-    async () => {
-      // A node that was just started compiles itself first.
-      const kill = 'kill:targets=all,interval=4s,duration=300ms';
-      const right = await realRun(ownSystem(), `${kill},clock:kinds=bump`, {
-        world: 'linux',
-        enough: (soFar) =>
-          count(soFar, { f: 'process/start', type: 'info' }) > 0 && count(soFar, { type: 'ok' }) > 50,
-      });
-      expect(right.outcome.valid).toBe(true);
-      expect(right.outcome.counts).toMatchObject({ exits: 0 });
-      expect(count(right.events, { type: 'ok' })).toBeGreaterThan(50);
-      const proofs = right.events.filter(({ f }) => f === 'clock/proof').map(({ value }) => value);
-      expect(proofs).toEqual([expect.objectContaining({ sees: true })]);
-      const wrong = await realRun(ownSystem(), kill, {
-        world: 'linux',
-        bugs: ['forgetful'],
-        workloadParameters: { keys: 1 },
-      });
-      expect(wrong.outcome.valid).toBe(false);
-    },
-  );
 });

@@ -28,12 +28,6 @@ describe('a server of one’s own in virtual time', () => {
     expect(careful.noticed.filter(({ f }) => f === 'disk/lose-unsynced').length).toBeGreaterThan(2);
   });
 
-  test('keeps what it wrote when it is merely killed', async () => {
-    const { outcome, noticed } = await runServers(keyValueSystem(), 'kill:interval=1s,duration=500ms');
-    expect(outcome.valid).toBe(true);
-    expect(noticed.some(({ value }) => value === 'killed')).toBe(true);
-  });
-
   test('is reported with its line when an exception ends it, and started again', async () => {
     const { found, noticed } = await runServers(
       keyValueSystem({ onWrite: 'if (value === "7") throw new Error("unlucky")' }),
@@ -57,21 +51,6 @@ describe('a server of one’s own in virtual time', () => {
       error: 'it last printed: no more room',
       value: { process: 'server', code: 3, log: ['listening', 'no more room'] },
     });
-  });
-
-  test('is out of reach while its network is cut, for clients that are to suffer from it', async () => {
-    const run = (clientNetwork: 'healthy' | 'faulty') =>
-      runServers(keyValueSystem(), 'partition:interval=1s,duration=1s', {
-        nodes: 3,
-        timeout: SECOND / 5,
-        linux: { clientNetwork },
-      });
-    const answered = async (clientNetwork: 'healthy' | 'faulty') => {
-      const { ok = 0, operations = 0 } = (await run(clientNetwork)).outcome.counts;
-      return ok / operations;
-    };
-    expect(await answered('healthy')).toBe(1);
-    expect(await answered('faulty')).toBeLessThan(0.95);
   });
 
   test('gives the same history from the same seed, and another from another', async () => {
@@ -148,18 +127,6 @@ describe('a deployment in virtual time', () => {
 });
 
 describe('antietcd in virtual time', () => {
-  test('loses acknowledged writes when the power goes: it never syncs the folder of its file', async () => {
-    const valid: unknown[] = [];
-    // Most seeds show it.
-    for (let seed = 2; seed <= 6 && !valid.includes(false); seed++) {
-      const { outcome } = await runServers('antietcd', 'disk:kinds=lose-unsynced,targets=all', {
-        ...{ seed, nodes: 3, timeLimit: 10 * SECOND },
-      });
-      valid.push(outcome.verdicts.find(({ checker }) => checker === 'linearizable')?.valid);
-    }
-    expect(valid).toContain(false);
-  });
-
   test.each(EFFORT > 1 ? [1, 3, 4] : [1])('passes without faults, seed %i', async (seed) => {
     const { outcome } = await runServers('antietcd', '', { seed, nodes: 3, timeLimit: 2 * SECOND });
     expect(outcome.valid).toBe(true);

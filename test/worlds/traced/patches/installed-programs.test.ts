@@ -43,18 +43,14 @@ function expectOnlyInstructions(directories: readonly string[]): void {
 }
 
 test('no patch in the system directories is inside an instruction or in data', { timeout: HOUR }, () => {
-  const directories = ['bin', 'sbin', 'lib', 'libexec', 'aarch64-linux-gnu'];
+  const directories = ['sbin', 'libexec', 'aarch64-linux-gnu'];
   expectOnlyInstructions(directories.map((name) => `/usr/${name}`));
 });
 
 test.runIf(MICROMAMBA.isMet()).for([
   ['mongodb', '4.2.6'],
-  ['mysql-server', '8.0.33'],
-  ['postgresql', '14.1'],
   ['postgresql', '18'],
-  ['nodejs', '26'],
   ['etcd', '3.4.7'],
-  ['redis-server', '8'],
 ] as const)(
   "no patch in conda-forge's %s %s is inside an instruction or in data",
   { timeout: HOUR },

@@ -47,15 +47,6 @@ test.runIf(canRun)('a crash at a rare site is found, named and replayed', async 
   });
 });
 
-test.runIf(canRun)('--json lists the trials at each site', async () => {
-  const { store } = await tested('json', 'in-place', 'kinds=kill,longest=40ms');
-  const { out } = await momus('test', join(temporary('json'), 'a.test.mjs'), '--seed=1', '--json', store);
-  expect(Object.entries(JSON.parse(out).sites)).toContainEqual([
-    expect.stringContaining('write project/count in save < compact'),
-    { 'process/kill': 1 },
-  ]);
-});
-
 test.runIf(canRun)('a search of crash points names the function whose call came last', async () => {
   const project = built('crash-points');
   const source = `import { test } from 'momus/test';

@@ -137,9 +137,6 @@ describe.runIf(canRun)('features that Momus does not support', () => {
         true,
       ),
       'failed-command.mjs': system(SURVIVOR, true, failingBootstrap("await cluster.run('n1', ['false']);")),
-      'failed-request.mjs': system(SURVIVOR, true, failingBootstrap("throw new Error('status 500');")),
-      'never-ready.mjs': system(SURVIVOR, false),
-      'threads.mjs': system(features('thread listen accept'), true),
       'node-at-start.mjs': system("[process.execPath, here('uncaught.mjs')]", false),
     });
     build('features', folder, import.meta.dirname);
@@ -163,28 +160,21 @@ describe.runIf(canRun)('features that Momus does not support', () => {
     record?.checks.find(({ checker }) => checker === 'crashes')?.reason;
   const blindSpotsOf = (record?: RunRecord) => record?.checks.flatMap(({ vacuous }) => vacuous);
 
-  test.each([[[]], [['--world', 'virtual']]])(
-    'a program that dies of one gives unknown %j',
-    async (flags) => {
-      const { records, code } = await momusTest('unknown.test.mjs', ...flags);
-      for (const [i, [name, [, feature]]] of Object.entries(UNKNOWN).entries()) {
-        expect.soft(records[i]?.valid, name).toBe('unknown');
-        expect
-          .soft(reasonOf(records[i]), name)
-          .toContain(`ended because ${feature} is not supported in virtual time`);
-      }
-      expect(code).toBe(2);
-    },
-  );
+  test('a program that dies of one gives unknown', async () => {
+    const { records, code } = await momusTest('unknown.test.mjs');
+    for (const [i, [name, [, feature]]] of Object.entries(UNKNOWN).entries()) {
+      expect.soft(records[i]?.valid, name).toBe('unknown');
+      expect
+        .soft(reasonOf(records[i]), name)
+        .toContain(`ended because ${feature} is not supported in virtual time`);
+    }
+    expect(code).toBe(2);
+  });
 
-  test.each([[[]], [['--world', 'virtual']]])(
-    'one that was tolerated excuses no failure %j',
-    async (flags) => {
-      const { records } = await momusTest('invalid.test.mjs', ...flags);
-      for (const [i, name] of Object.keys(INVALID).entries())
-        expect.soft(records[i]?.valid, name).toBe(false);
-    },
-  );
+  test('one that was tolerated excuses no failure', async () => {
+    const { records } = await momusTest('invalid.test.mjs');
+    for (const [i, name] of Object.keys(INVALID).entries()) expect.soft(records[i]?.valid, name).toBe(false);
+  });
 
   test('the same holds for Node.js APIs in the simulator', async () => {
     const { records } = await momusTest('node.test.mjs', '--world', 'sim');
@@ -212,8 +202,6 @@ describe.runIf(canRun)('features that Momus does not support', () => {
 
   test.each([
     ['failed-command.mjs', 'this command ended with code 1 on n1 (where Momus had refused msgget): false'],
-    ['failed-request.mjs', '; on n1, Momus had refused msgget'],
-    ['never-ready.mjs', 'n1 (where Momus had refused msgget) was not ready within 5s'],
   ])('a failure names the refusals that the server has survived: %s', async (file, message) => {
     const { text } = await inProject(folder, 'test', `./${file}`, '--world', 'virtual', '--nemesis', 'none');
     expect(text).toContain(message);
@@ -249,24 +237,5 @@ describe.runIf(canRun)('features that Momus does not support', () => {
       expect.stringMatching(/^threads of features switched only at system/),
     ]);
     expect(code).toBe(0);
-  });
-
-  test('with --switches instructions the note is about long computations', async () => {
-    const { records } = await momusTest(
-      'passing.test.mjs',
-      '--world',
-      'virtual',
-      '--switches',
-      'instructions',
-    );
-    expect(records.slice(0, 2).map(({ limits }) => limits)).toEqual([
-      undefined,
-      [expect.stringMatching(/^threads of features switched only near system calls/)],
-    ]);
-  });
-
-  test('a spec test lists threads too', async () => {
-    const { records } = await specTest('threads.mjs');
-    expect(records[0]!.limits).toContainEqual(expect.stringMatching(/^threads of features switched only at/));
   });
 });

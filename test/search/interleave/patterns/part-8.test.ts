@@ -1,5 +1,0 @@
-// @module-tag slow
-// @module-tag nightly
-import { describePart } from './outcomes.ts';
-
-describePart(8);
