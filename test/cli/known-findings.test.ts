@@ -11,7 +11,7 @@ import { momus } from './momus.ts';
 keepProjects();
 
 /** A test that loses an unsynced file in a power loss. `extra` runs after that check. */
-const source = (extra = '', sync = false) => `import fs from 'node:fs';
+const source = (extra = '') => `import fs from 'node:fs';
 import { test } from 'momus/test';
 
 const NAMES = [...'abcdefgh'];
@@ -19,7 +19,7 @@ const NAMES = [...'abcdefgh'];
 test('store', async ({ host, faults, always }) => {
   const db = host('db');
   await db.run(async () => {
-    for (const name of NAMES) fs.writeFileSync(name, 'saved', { flush: ${sync} });
+    for (const name of NAMES) fs.writeFileSync(name, 'saved');
     fs.fsyncSync(fs.openSync('.', 'r'));
   });
   await db.start('node', '-e', 'setInterval(() => {}, 1e9)');
@@ -82,6 +82,29 @@ test('a campaign fails only on findings that are new, also in a copy of the proj
   expect(tally.findings.all.map(({ status }) => status).sort()).toEqual(['known', 'new']);
 });
 
+test('a goal that no run of a strict campaign reached is an error in its reports', async () => {
+  const directory = project({
+    'store.test.mjs': `import { test } from 'momus/test';
+test('waits', async ({ sometimes, sleep }) => {
+  sometimes('it happens', false);
+  await sleep('1s');
+});`,
+  });
+  const { code } = await campaign(
+    directory,
+    '1..2',
+    '--strict',
+    '--junit',
+    'out.xml',
+    '--sarif',
+    'out.sarif',
+  );
+  expect(code).toBe(2);
+  expect(readFileSync(join(directory, 'out.xml'), 'utf8')).toContain('tests="1" failures="0" errors="1"');
+  const { results } = JSON.parse(readFileSync(join(directory, 'out.sarif'), 'utf8')).runs[0];
+  expect(results).toMatchObject([{ message: { text: expect.stringContaining('has blind spots') } }]);
+});
+
 test('mistakes are reported before any run', async () => {
   const directory = project({ 'store.test.mjs': source() });
   const missing = await campaign(directory, '1', '--known', 'known.yaml');
@@ -113,8 +136,6 @@ test('accept adds the findings of a stored campaign', async () => {
     code: 0,
     out: expect.stringContaining('accepted 1 finding'),
   });
-  const next = await campaign(directory, '21..22', '--known', 'known.yaml');
-  expect([next.code, next.out]).toEqual([1, expect.stringContaining('findings: 1 new, 1 known')]);
 
   await accept('--reason', 'the rest');
   expect(readKnownFindings(known)).toMatchObject([

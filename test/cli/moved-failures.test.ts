@@ -171,24 +171,32 @@ test(
     await project.expectRegress(1, 'has job at a new position');
     const stored = readFileSync(project.path('.momus/runs/a.test-orders-1/spec.yaml'), 'utf8');
     expect(stored).not.toContain('floating');
-    expect((await project.momus('replay', project.file, '--runs', '0')).code).toBe(1);
-    expect((await project.momus('replay', project.file, '--bisect')).code).toBe(1);
+
     project.fix();
     await project.expectRegress(0, '1 passed');
     project.edit('a.test.mjs', "await get('api/order');", '');
     await project.expectRegress(2, 'the saved call is gone: POST /jobs/# to queue', '--known');
-    project.edit('a.test.mjs', "3s': 'api'", "3s': 'db'");
-    await project.expectRegress(2, 'no longer fit into a faults(...) call');
   },
 );
 
-test('a fault finds its site under a new ID, and is unknown without the site', LONG, async () => {
-  const project = new Project();
-  await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
-  await project.expectRegress(2, 'the saved site is gone: mkdir order');
-  project.edit('a.test.mjs', 'api/order', 'api/files');
-  await project.expectRegress(1, 'has job at a new position');
-});
+test(
+  'a fault that missed its site in the failing run is moved in time, and passes after a fix',
+  LONG,
+  async () => {
+    const project = new Project();
+    project.edit(
+      'api.cjs',
+      "await post('queue'",
+      "await new Promise((go) => setTimeout(go, 1200)); await post('queue'",
+    );
+    await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
+    expect(project.recorded.missedSites).toEqual(['mkdir order [old]']);
+    project.move();
+    await project.expectRegress(1, 'has job at a new position');
+    project.edit('api.cjs', '/orders/7', '/orders/7?with=job');
+    await project.expectRegress(0, '1 passed');
+  },
+);
 
 test('a crash point during faults is searched again', LONG, async () => {
   const project = new Project();

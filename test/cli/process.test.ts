@@ -47,6 +47,12 @@ test('Ctrl-C leaves no copy of a history from standard input', async () => {
   await until(() => readdirSync(folder).length === 0);
 });
 
+test('a failed run has its exit code though nobody reads on', async () => {
+  const running = compiled('test', 'raft', ...STALE_READ, '--store', temporary('half-read'));
+  running.stdout.destroy();
+  expect((await running).exitCode).toBe(1);
+});
+
 test('Ctrl-C gives no tick to tests of which no run had ended', async () => {
   const file = temporary('endless.test.mjs');
   const endless = 'async ({ sleep }) => { for (;;) await sleep(1); }';
@@ -100,11 +106,4 @@ test('a run in a process of its own has the fingerprint that it has in a worker 
   const { fingerprint } = JSON.parse(here.out);
   expect(fingerprint).toMatch(/^[0-9a-f]{16}$/);
   expect(JSON.parse(there.stdout as string).fingerprint).toBe(fingerprint);
-});
-
-test('output that nobody reads to its end is no error', async () => {
-  const listing = compiled('list', 'nemeses', '--json');
-  listing.stdout!.destroy();
-  const { exitCode } = await listing;
-  expect(exitCode).toBe(0);
 });

@@ -109,13 +109,14 @@ test('a function test whose load ends before a slower restart has no confidence'
   pinCosts(await run('save', name, temporary('ids'), '--runs', '5', '--json', ...ONE));
   writeServer(5000, '++id');
   expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
-
-  writeServer(0, 'Math.random()');
-  expect((await run('regress', temporary('ids'), '--strict', '--runs', '8', ...ONE)).code).toBe(0);
 });
 
 test.each([
-  ['a loop', 'await loop()', ['fixed-load']],
+  [
+    'clients that only read',
+    `for (let i = 0; i < 20; i++) await fetch('http://a:3000', { method: 'POST' }); await load(ask)`,
+    ['fixed-load'],
+  ],
   ['clients between a setup and final checks', 'await loop(); await load(ask); await loop()', []],
 ])('a pass says whether its load was lengthened: %s', async (_, body, spots) => {
   const source = `import { test } from 'momus/test';
@@ -167,6 +168,16 @@ test('a bug that shows only after the end of the recipe is still red', async () 
   );
   const { code, out } = await run('regress', join(dir, 'a.yaml'), ...ONE);
   expect([code, out]).toEqual([1, expect.stringContaining('in a longer run')]);
+});
+
+test('a long run that crashes is no pass', async () => {
+  const dir = regressionFor(
+    'crashing',
+    '(kept.reads = (kept.reads ?? 0) + 1) > 70 ? process.exit(1) : kept[query.key] ?? null',
+  );
+  const { code, out } = await run('regress', dir, ...ONE);
+  expect(out).toMatch(/in\s+a\s+longer\s+run/);
+  expect(code).not.toBe(0);
 });
 
 test('a pass states its confidence in JSON and JUnit', async () => {

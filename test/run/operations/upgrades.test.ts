@@ -35,15 +35,12 @@ test('an upgrade that would change no code is an error', async () => {
   await expect(runStore('upgrade')).rejects.toThrow('would change nothing');
 });
 
-test.each(['sim'] as const)(
-  'a previous release that starts the current code is no upgrade in %s',
-  async (world) => {
-    const wrapper = `import ${JSON.stringify(join(import.meta.dirname, 'store/server.mjs'))};`;
-    const { outcome } = await runStore('upgrade', { upgradeFrom: release(wrapper), nodes: 1, world });
-    expect(outcome.valid).toBe('unknown');
-    expect(JSON.stringify(outcome.verdicts)).toContain('n1 ran the same code in both versions');
-  },
-);
+test('a previous release that starts the current code is no upgrade', async () => {
+  const wrapper = `import ${JSON.stringify(join(import.meta.dirname, 'store/server.mjs'))};`;
+  const { outcome } = await runStore('upgrade', { upgradeFrom: release(wrapper), nodes: 1, world: 'sim' });
+  expect(outcome.valid).toBe('unknown');
+  expect(JSON.stringify(outcome.verdicts)).toContain('n1 ran the same code in both versions');
+});
 
 test('the code that a wrapper has bypassed is found in the release', () => {
   const current = directoryWith({ 'lib/kv.py': 'new', 'lib/log.py': '' });
@@ -78,6 +75,14 @@ test.each([['crash-upgrade', 1]])(
     );
   },
 );
+
+test('a procedure that leaves nodes in the previous release has a blind spot', async () => {
+  const { blindSpots } = await runStore('procedure,procedures=move', {
+    upgradeFrom: release(),
+    timeLimit: 2e9,
+  });
+  expect(blindSpots).toContain('before the upgrade had reached every node');
+});
 
 test('a run of a mixed cluster does not make up for an unfinished upgrade or rollback', async () => {
   const spots = new BlindSpots<null>();

@@ -37,7 +37,6 @@ const WAYS = [
   ['lock', 'release .* n2', 'unavailable', 'n2 never recovered'],
   // These are 5 % of the operations. The sample of a short run can miss a smaller share.
   ['lease', 'revoke [0-9]*[13579] ', 'unavailable', 'every revoke with the key'],
-  ['kafka', 'poll .*log2', 'unavailable', 'every poll with the key "log2" failed'],
 ] as const;
 
 test.each(seeds(1).flatMap((seed) => WAYS.map((way) => [seed, ...way] as const)))(

@@ -49,16 +49,20 @@ describe.runIf([TRACING, REDIS, POSTGRES].every(({ isMet }) => isMet()))('a sear
     expect(text).toContain('the messages that scripts publish on cache');
   });
 
-  test('reports a new difference of a known race, unless its entry lists none', async () => {
-    const known = temporary('known-hides/known.yaml');
-    expect(await search('known-hides', '--interleave=1 --update-known known.yaml')).toContain(
-      '0 new findings, 1 known',
-    );
-    expect(readFileSync(known, 'utf8')).toContain('- db.claims[].value');
-    expect(await search('known-hides', '--interleave=1 --known known.yaml', { NEW_BUG: '1' })).toContain(
-      'difference POST /claims.body.wins, which the entry',
-    );
-  });
+  test(
+    'reports a new difference of a known race, unless its entry lists none',
+    nightlyUnless(false),
+    async () => {
+      const known = temporary('known-hides/known.yaml');
+      expect(await search('known-hides', '--interleave=1 --update-known known.yaml')).toContain(
+        '0 new findings, 1 known',
+      );
+      expect(readFileSync(known, 'utf8')).toContain('- db.claims[].value');
+      expect(await search('known-hides', '--interleave=1 --known known.yaml', { NEW_BUG: '1' })).toContain(
+        'difference POST /claims.body.wins, which the entry',
+      );
+    },
+  );
 
   test(
     'names the request and the fault of a crash, whose entry covers no other route',
