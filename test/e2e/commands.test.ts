@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag e2e
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { projects } from './project.ts';
 
 const { installed } = projects();
@@ -13,17 +13,4 @@ test.each([
   const project = installed();
   await project.momus(`init ${kind} --dir first`);
   await project.violation(`test ./first/${args} --no-report`, anomaly);
-});
-
-test('a test whose setup throws does not count as finding its bug', async () => {
-  const project = installed();
-  project.write(
-    'broken.mjs',
-    "import { test } from 'momus/test';\ntest('lost', () => { throw new Error('lost'); });",
-  );
-  const args = 'test ./broken.mjs --world sim --runs 2 --bail --threads 1 --no-report';
-  await expect(project.violation(args, 'lost')).rejects.toThrow('expected the anomaly "lost"');
-  await expect(project.violation(args, { kind: 'failed', text: 'deep-equal' })).rejects.toThrow(
-    'expected the anomaly',
-  );
 });

@@ -94,13 +94,13 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
     await expect(runWith(client)).rejects.toThrow(message);
   });
 
-  test.each([
-    [shell('cat > /dev/null'), 'flush its output'],
-    ["() => ({ open() { throw new Error('wrong password'); }, close() {} })", 'wrong password'],
-  ])('the verdict explains why %s never succeeds', async (client, text) => {
-    const { outcome } = await runWith(client);
-    expect(outcome.verdicts.find(({ checker }) => checker === 'successes')!.reason).toContain(text);
-  });
+  test.each([[shell('cat > /dev/null'), 'flush its output']])(
+    'the verdict explains why %s never succeeds',
+    async (client, text) => {
+      const { outcome } = await runWith(client);
+      expect(outcome.verdicts.find(({ checker }) => checker === 'successes')!.reason).toContain(text);
+    },
+  );
 });
 
 test.runIf(

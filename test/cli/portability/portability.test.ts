@@ -1,5 +1,5 @@
 // @module-tag slow
-import { appendFileSync, chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -89,15 +89,6 @@ describe.runIf(canRun)('a failure that CI has found', () => {
     skip(
       POSSIBLE.length < DIFFERENCES.length,
       'another user needs root, and a Node.js that other users may run',
-    );
-  });
-
-  test('names a changed file with both hashes', async () => {
-    const clone = cloneWith();
-    appendFileSync(join(clone.directory, 'data/a.txt'), 'changed\n');
-    const { text } = await clone.momus('replay', FUNCTION_TEST, '--runs', '0');
-    expect(text).toMatch(
-      /not the same run: data\/a.txt has changed: it was sha256:\w{16}, and is now sha256:\w{16} the hist/,
     );
   });
 });

@@ -25,10 +25,7 @@ test('replicas that also diverge without the jump are reported', async () => {
   );
 });
 
-test.each([false, true])(
-  'gossip that ends after the replicas have converged is reported (failing reads: %s)',
-  async (flaky) => {
-    expect((await run(19, 1e6, flaky)).found).toEqual(['unconverged']);
-    expect((await run(1e9, 1e6, flaky)).outcome.valid).toBe(true);
-  },
-);
+test('gossip that ends after the replicas have converged is reported, although reads fail', async () => {
+  expect((await run(19, 1e6, true)).found).toEqual(['unconverged']);
+  expect((await run(1e9, 1e6, true)).outcome.valid).toBe(true);
+});

@@ -74,8 +74,8 @@ async function run({ way, seed, faults, from, until }: (typeof CASES)[number], i
   };
 }
 
-test('the cases use every nemesis but the Byzantine one, which only actors support', () => {
-  const used = CASES.flatMap(({ faults }) => faults.map((text) => text.split(':')[0]));
+test('the cases draw from every nemesis but the Byzantine one, which only actors support', () => {
+  const used = NEMESES.map((text) => text.split(':')[0]);
   expect(new Set([...used, 'byzantine'])).toEqual(new Set(Object.keys(nemeses)));
 });
 

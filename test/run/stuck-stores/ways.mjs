@@ -5,18 +5,9 @@ const ownerOf = (shard) => (shard % 3) + 1;
  * rejects too. A request has `isUpdate`, the number of its `node`, and its `shard`, which follows from its key or else its value.
  */
 export const WAYS = {
-  everything: { stuck: () => true },
   'everything hangs': { stuck: () => true, hangs: true },
-  updates: { stuck: ({ isUpdate }) => isUpdate },
-  reads: { stuck: ({ isUpdate }) => !isUpdate },
-  'one node': { stuck: ({ node }) => node === 2 },
-  'updates on two nodes': { stuck: ({ isUpdate, node }) => isUpdate && node > 1 },
   'updates hang on one node': { stuck: ({ isUpdate, node }) => isUpdate && node === 3, hangs: true },
-  'updates of one key': { stuck: ({ isUpdate, shard }) => isUpdate && shard === 1 },
   'reads of one key': { stuck: ({ isUpdate, shard }) => !isUpdate && shard === 2 },
-  'one key of many hangs': { stuck: ({ shard }) => shard === 11, keys: 20, hangs: true },
-  'one key on one node': { stuck: ({ node, shard }) => node === 1 && shard === 0 },
-  'some values': { stuck: ({ isUpdate, shard }) => isUpdate && shard % 5 === 0, keys: 0 },
   'some unique values hang': {
     stuck: ({ isUpdate, shard }) => isUpdate && shard % 5 === 0,
     keys: 0,

@@ -103,6 +103,10 @@ describe('a service that keeps a counter in a file', () => {
     expect(text).toMatch(/the limit of 1 trial left out .* of the plan/);
   });
 
+  test('an application in the process of the test is interleaved', async () => {
+    expect((await interleaved('in process', 1)).findings).toEqual(['race: POST / twice']);
+  });
+
   test('a search that can verify nothing says so', async () => {
     expect(await interleaved('only reads')).toMatchObject({
       code: 2,
@@ -197,5 +201,20 @@ describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a shop on PostgreSQL', LONG
     expect(text).toContain(
       'requests.payments[] also has {"method":"POST","path":"/charges","body":{"order":1}}',
     );
+  });
+});
+
+describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a pool with a timeout', LONG, () => {
+  test.each([
+    ['nested', 1, 'Pool exhaustion'],
+    ['overloaded', 0, '✓ valid'],
+  ])('a burst on the %s service exits with %i', async (name, code, text) => {
+    const file = join(temporary('project'), `${name}.yaml`);
+    const trial = { operation: 1, names: ['POST /'], kind: 'burst', order: 'A', settle: '2s' };
+    writeFileSync(file, JSON.stringify({ system: './pool.test.mjs', workload: name, seed: 1, trial }));
+    expect(await momus('replay', file, '--runs', '0', ...store())).toMatchObject({
+      code,
+      out: expect.stringContaining(text),
+    });
   });
 });

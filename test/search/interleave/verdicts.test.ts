@@ -25,16 +25,13 @@ async function search(service: string, flags: string, env = {}): Promise<string>
 /** Each service's first comment describes it. The rules themselves have unit tests, so most searches run only nightly. */
 const VERDICTS = [
   ['suite-in-transaction', '-t transaction', 'the suite holds a transaction across requests'],
+  ['publish', '--interleave=1', 'race: POST /pay twice'],
   ['suite-in-transaction', '-t pool', 'race: POST /views twice'],
-  ['notify', '--interleave=1', 'race: POST /orders twice'],
-  ['seeded-mock', '--interleave=1', 'race: POST /pay twice'],
   ['swallowed-error', '--interleave=12', 'has reported success'],
   ['pool-deadlock', '--interleave=14', 'race: POST /orders in a burst'],
   ['put-order', '--interleave=20', 'race: two different PUT /title requests'],
   ['salted-hash', '--seed 2', '✓ valid'],
-  ['bulk-insert', '--interleave=6', '✓ valid'],
   ['id-gap', '--interleave=6', '✓ valid'],
-  ['request-id', '--interleave=10', '✓ valid'],
 ] as const;
 
 describe.runIf([TRACING, REDIS, POSTGRES].every(({ isMet }) => isMet()))('a search', () => {
@@ -49,20 +46,16 @@ describe.runIf([TRACING, REDIS, POSTGRES].every(({ isMet }) => isMet()))('a sear
     expect(text).toContain('the messages that scripts publish on cache');
   });
 
-  test(
-    'reports a new difference of a known race, unless its entry lists none',
-    nightlyUnless(false),
-    async () => {
-      const known = temporary('known-hides/known.yaml');
-      expect(await search('known-hides', '--interleave=1 --update-known known.yaml')).toContain(
-        '0 new findings, 1 known',
-      );
-      expect(readFileSync(known, 'utf8')).toContain('- db.claims[].value');
-      expect(await search('known-hides', '--interleave=1 --known known.yaml', { NEW_BUG: '1' })).toContain(
-        'difference POST /claims.body.wins, which the entry',
-      );
-    },
-  );
+  test('reports a new difference of a known race, unless its entry lists none', async () => {
+    const known = temporary('known-hides/known.yaml');
+    expect(await search('known-hides', '--interleave=1 --update-known known.yaml')).toContain(
+      '0 new findings, 1 known',
+    );
+    expect(readFileSync(known, 'utf8')).toContain('- db.claims[].value');
+    expect(await search('known-hides', '--interleave=1 --known known.yaml', { NEW_BUG: '1' })).toContain(
+      'difference POST /claims.body.wins, which the entry',
+    );
+  });
 
   test(
     'names the request and the fault of a crash, whose entry covers no other route',

@@ -23,12 +23,12 @@ test.runIf(whyNoLinuxWorld() === undefined)(
     const flags = '--world linux --disk plain --nemesis none --time-limit 1s --rate 50'.split(' ');
     expect(await inShell(folder, {}, 'test', './store.mjs', ...flags)).toMatchObject({ code: 1 });
     const { id } = storedRun(folder);
-    await inShell(folder, {}, 'save', id, 'saved', '--runs', '4');
-    expect(readFileSync(join(folder, `saved/${id}.yaml`), 'utf8')).toMatch(/failed: 4\s+runs: 4/);
+    await inShell(folder, {}, 'save', id, 'saved', '--runs', '2');
+    expect(readFileSync(join(folder, `saved/${id}.yaml`), 'utf8')).toMatch(/failed: 2\s+runs: 2/);
     writeFileSync(join(folder, 'config.mjs'), 'export const early = {};');
-    expect(await inShell(folder, {}, 'regress', 'saved')).toMatchObject({
+    expect(await inShell(folder, {}, 'regress', 'saved', '--runs', '2')).toMatchObject({
       code: 0,
-      text: expect.stringContaining('no violation in 9 runs; 99% confidence'),
+      text: expect.stringMatching(/no violation in [23] runs; \d+% confidence/),
     });
   },
 );

@@ -24,18 +24,13 @@ describe.skipIf(unsupported !== undefined)(
   `a cluster that nodes leave and join again (${unsupported ?? 'as root'})`,
   { tags: ['needs-tun'] },
   () => {
-    for (const [system, program] of [['etcd', 'etcd']] as const)
-      test.skipIf(lacks(program))(
-        `goes on and keeps its promise: ${system}`,
-        { ...REAL, tags: ['nightly'] },
-        async () => {
-          const { outcome, events } = await realRun(system, 'membership:targets=one+leader', {
-            enough: goesOn,
-          });
-          expect(outcome.valid).toBe(true);
-          expect(goesOn(events)).toBe(true);
-        },
-      );
+    test.skipIf(lacks('etcd'))('goes on and keeps its guarantee', REAL, async () => {
+      const { outcome, events } = await realRun('etcd', 'membership:targets=one+leader', {
+        enough: goesOn,
+      });
+      expect(outcome.valid).toBe(true);
+      expect(goesOn(events)).toBe(true);
+    });
 
     test.skipIf(lacks('redis-server'))('is refused where its members are fixed', async () => {
       await expect(realRun('redis-sentinel', 'membership')).rejects.toThrow(

@@ -6,7 +6,6 @@ import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { check } from '../../checkers/story.ts';
 import { program, TRACING } from '../../suite/requirements.ts';
-import { nightlyUnless } from '../../suite/tags.ts';
 
 const FAST_JVM = 'admin.enableServer=false;-XX:TieredStopAtLevel=1';
 
@@ -21,7 +20,7 @@ for (const [system, systemParameters, server, seed] of [
 ] as const)
   test.runIf(TRACING.isMet() && server.isMet())(
     `${system} equals its reference node until a power loss discards the writes that it may leave unsynced`,
-    { timeout: 300_000, ...nightlyUnless(system === 'nats') },
+    { timeout: 300_000 },
     async () => {
       const faults = [
         { at: 1.5e9, kind: 'disk/lose-unsynced', node: 'n1', fate: 'lost' },

@@ -13,10 +13,7 @@ const unsupported = whyNoLinuxWorld();
 const temporary = temporaryFolder();
 
 describe.skipIf(unsupported !== undefined)(`a report of real processes (${unsupported ?? 'as root'})`, () => {
-  test('shows what the run left: operations, faults, packets, logs and who led', {
-    ...REAL,
-    tags: ['nightly'],
-  }, async ({ skip }) => {
+  test('shows what the run left: operations, faults, packets, logs and who led', REAL, async ({ skip }) => {
     if (NO_BROWSER !== undefined) return skip(NO_BROWSER);
     const store = ['--store', temporary('store')];
     const size = ['--nodes', '3', '--time-limit', '5s', '--settle', '1s', '--seed', '1', '--capture'];

@@ -6,7 +6,7 @@ import { runNodes } from './run-nodes.ts';
 
 const testNode = (program: string) => test.skipIf(program.endsWith('.py') && !hasPython);
 
-/** Programs in three languages that keep what they promise, under faults that they must bear. */
+/** Correct programs, under faults that they must tolerate. */
 const RIGHT = [
   ['broadcast.mjs', '-w broadcast --nemesis partition,packet:kinds=loss'],
   ['log.py', '-w kafka --node-count 2'],
@@ -27,6 +27,12 @@ for (const [program, line, kind] of WRONG)
   testNode(program)(`${program} is found out: ${line}`, async () => {
     expect((await runNodes(program, line)).found).toContain(kind);
   });
+
+test('a token that the nodes pass on for ever is no storm', async () => {
+  expect((await runNodes('broadcast.mjs', '-w broadcast --rate 3 --time-limit 8 -- token')).found).toEqual(
+    [],
+  );
+});
 
 test('a storm of messages ends the run, and its shape is told', async () => {
   await expect(runNodes('broadcast.mjs', '-w broadcast --time-limit 30 -- storm')).rejects.toThrow(

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
-import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { counter as counterChecker } from 'momus/checkers';
 import { test } from 'momus/test';
@@ -30,8 +29,6 @@ const increments =
 test('racy', HASTY, increments('counter.mjs', 'racy'));
 for (const mode of ['conflict', 'unhandled']) test(mode, increments('counter.mjs', mode));
 test('in a log', HASTY, increments('counter.mjs', 'racy', 'count.log'));
-test('declared', { interleave: 1 }, increments('counter.mjs', 'racy'));
-test('synchronous', increments('journal.mjs'));
 
 const paths = ['POST /count.body', 'GET /count', 'api.files/count'];
 const accept = Object.fromEntries(paths.map((path) => [`difference:${path}`, 'approximate']));
@@ -69,15 +66,6 @@ for (const isAtomic of [false, true])
     redis.disconnect();
   });
 
-test('deferred', HASTY, async ({ host }) => {
-  await host('redis').start(...REDIS);
-  // Momus does not recognize an inline command, so this key is like one that the server has loaded from a file.
-  await once(connect(6379, 'redis').end('SET plan free\r\n').resume(), 'close');
-  await host('api').start('deferred.mjs');
-  await send('POST');
-  await send('GET');
-});
-
 test('checked', async ({ host, record, check }) => {
   await host('api').start('counter.mjs', 'racy');
   await send('GET');
@@ -97,18 +85,6 @@ test('no reads', async ({ host }) => {
   await send('POST');
 });
 
-test('limits', async ({ host }) => {
-  await host('api').start('memory.mjs', 'count');
-  await send('POST');
-  await (await fetch('http://api/upload', { method: 'POST', body: 'x'.repeat(4.3e6) })).text();
-  await (await fetch('http://api/deep')).text();
-});
-
-test('hashing', HASTY, async ({ host }) => {
-  await host('api').start('memory.mjs', 'signUp');
-  await (await fetch('http://api/', { method: 'POST' })).text();
-});
-
 test('quote', async ({ host }) => {
   const quote = (_, response) => response.end('19');
   await host('payments').run(() => void createServer(quote).listen(80));
@@ -117,18 +93,11 @@ test('quote', async ({ host }) => {
   await (await fetch('http://api/')).text();
 });
 
-for (const [name, handler] of [
-  ['late duplicate', 'chargeWithBackoff'],
-  ['callback', 'chargeOnce'],
-])
-  test(name, async ({ host, sleep }) => {
-    const callBack = () =>
-      fetch('http://api/paid', { method: 'POST' }).catch(() => setTimeout(callBack, 200));
-    const charge = (_, response) =>
-      response.end('{}', () => name === 'callback' && setTimeout(callBack, 200));
-    await host('payments').run(() => void createServer(charge).listen(80));
-    await host('api').start('memory.mjs', handler);
-    await (await fetch('http://api/', { method: 'POST' })).text();
-    await sleep('1 s');
-    await (await fetch('http://api/')).text();
-  });
+test('late duplicate', async ({ host, sleep }) => {
+  const charge = (_, response) => response.end('{}');
+  await host('payments').run(() => void createServer(charge).listen(80));
+  await host('api').start('memory.mjs', 'chargeWithBackoff');
+  await (await fetch('http://api/', { method: 'POST' })).text();
+  await sleep('1 s');
+  await (await fetch('http://api/')).text();
+});

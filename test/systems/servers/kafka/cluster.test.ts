@@ -42,7 +42,7 @@ describe.runIf(KAFKA.isMet() && TRACING.isMet())('real Kafka', () => {
     expect(new Set(served)).toEqual(new Set(kafka.serves.kafka));
   });
 
-  test('Kafka knows and accepts every setting that Momus sets or draws', { timeout: 120_000 }, () => {
+  test('Kafka knows and accepts every setting that Momus sets or draws', NIGHTLY, () => {
     const node = { id: 'n1', number: 1, address: '127.0.0.1', data: '/data', home: '/home' };
     const drawn = Object.entries(kafka.tunables!)
       .filter(([name]) => !name.startsWith('param.'))

@@ -1,11 +1,10 @@
 #!/usr/bin/env node
 // A message for one node comes to all: each tells its neighbours until they have said that they know it.
-// `broadcast.mjs once` tells them once. `broadcast.mjs storm` passes on what it has heard before; `storm 0.2` needs 0.2 ms
-// for each message, as on a slow machine. `broadcast.mjs beat` tells all that it knows each few milliseconds. `broadcast.mjs token`
-// also passes a token on for ever, a millisecond after it has come.
+// `broadcast.mjs once` tells them once. `broadcast.mjs storm` passes on what it has heard before.
+// `broadcast.mjs token` also passes a token on for ever, a millisecond after it has come.
 import { createInterface } from 'node:readline';
 
-const [draft, slowness = 0] = process.argv.slice(2);
+const [draft] = process.argv.slice(2);
 const known = new Set();
 const untold = new Map();
 let self;
@@ -55,7 +54,7 @@ const handlers = {
 
 createInterface({ input: process.stdin }).on('line', (line) => {
   const { src, body } = JSON.parse(line);
-  for (const end = performance.now() + Number(slowness); performance.now() < end;);
+
   const answer = handlers[body.type](body, src);
   if (answer) send(src, { ...answer, in_reply_to: body.msg_id });
 });
@@ -65,8 +64,3 @@ if (draft === undefined)
     for (const [neighbour, messages] of untold)
       if (messages.size > 0) send(neighbour, { type: 'gossip', messages: [...messages] });
   }, 300);
-
-if (draft === 'beat')
-  setInterval(() => {
-    for (const neighbour of untold.keys()) send(neighbour, { type: 'gossip', messages: [...known] });
-  }, 5);
