@@ -5,6 +5,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../source-files.ts';
 import { ETCD, POSTGRES, REDIS, SSH_HOSTS } from '../../suite/requirements.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
 import { Project, projects, wordsOf } from '../project.ts';
 import { unprivileged } from '../unprivileged.ts';
 import { expectFound, hasLinuxWorld, script, withSshHosts } from './setup.ts';
@@ -23,7 +24,7 @@ const OPEN_DEVICES = `
 
 const canRun = hasLinuxWorld && [ETCD, POSTGRES, REDIS, SSH_HOSTS].every((need) => need.isMet());
 
-// Each commit runs etcd. The nightly tier also runs PostgreSQL and Redis, and etcd over ssh.
+// Each commit runs etcd and Redis. The nightly tier also runs PostgreSQL, and etcd over ssh.
 describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   let project: Project;
 
@@ -39,7 +40,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
     'redis-sentinel --world linux --workload set --nemesis none --time-limit 5s --settle 1s',
     'postgres --world linux --workload append --nemesis none --time-limit 5s --settle 1s',
   ])
-    test(`momus test ${args} is valid`, { tags: ['nightly'] }, async () => {
+    test(`momus test ${args} is valid`, nightlyUnless(args.startsWith('redis')), async () => {
       await project.momus(`test ${args} --seed 1`);
     });
 
