@@ -23,7 +23,7 @@ jobs:
       image: node:26-bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
       - run: git config --global --add safe.directory '*'
       - run: .ci/run --shard=${{ matrix.shard }}/${{ strategy.job-total }} ${{ github.event_name == 'schedule' && '--nightly' || '' }}
