@@ -15,14 +15,18 @@ import { halvesOf, loadedGoTable } from './module.ts';
 const G_OFFSETS = { stackLow: 0, stackHigh: 8, savedSp: 56, savedPc: 64, selfPointer: 72 };
 /** The possible offsets of the goroutine ID (`goid`), which depend on the Go release. The status is in the word before the ID. */
 const ID_OFFSETS = [160, 152];
-/** The names of the status codes. A goroutine with any other status, such as dead, is not listed. */
+/** The names of the status codes. */
 const STATES: Readonly<Record<number, string>> = {
   1: 'runnable',
   2: 'running',
   3: 'syscall',
   4: 'waiting',
+  8: 'copystack',
   9: 'preempted',
+  10: 'leaked',
 };
+/** The status codes of structures that run no goroutine: `_Gidle`, `_Gdead` and `_Gdeadextra`. */
+const UNUSED = [0, 6, 11];
 
 const MAX_GOROUTINES = 1_000_000;
 const MAX_DATA_BYTES = 1 << 26;
@@ -82,7 +86,7 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
     return addresses.flatMap((address) => {
       const g = memory.read(address, idOffset + 8);
       // Read only the lowest byte of the status, because the garbage collector sets higher bits.
-      const state = STATES[g.readUInt8(idOffset - 8)];
+      const state = stateOf(g.readUInt8(idOffset - 8));
       if (state === undefined) return [];
       const [stackLow, stackHigh] = [wordAt(g, G_OFFSETS.stackLow), wordAt(g, G_OFFSETS.stackHigh)];
       // If a thread is running on this goroutine's stack, use that thread's registers, since the saved registers are stale.
@@ -97,6 +101,11 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
   } finally {
     memory.close();
   }
+}
+
+/** Names a status code, or returns undefined for an unused structure. A code of a later Go release must not hide its goroutine. */
+export function stateOf(status: number): string | undefined {
+  return UNUSED.includes(status) ? undefined : (STATES[status] ?? `status ${status}`);
 }
 
 function remember(key: string, program: GoProgram): void {
