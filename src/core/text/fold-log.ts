@@ -4,6 +4,7 @@ import { counted } from './counts.ts';
 const MAX_LINES = 8;
 const MAX_PROBLEMS = 5;
 const MAX_LENGTH = 300;
+const KEPT_END = 120;
 
 const LEADING_TIMESTAMP = /^[\d:./TZ+, -]{8,40} /;
 const TIME_OF_DAY = /\d\d:\d\d:\d\d[.,\d]{0,10}/g;
@@ -35,7 +36,13 @@ export function foldLog(log: string): string[] {
   return [
     ...lines
       .filter((line) => kept.includes(line))
-      .map(({ text, count, varies }) => foldedLine(text.slice(0, MAX_LENGTH), count, varies)),
+      .map(({ text, count, varies }) => foldedLine(shortened(text), count, varies)),
     ...(omitted > 0 ? [`(${counted(omitted, 'other line')})`] : []),
   ];
+}
+
+/** Omits the middle of a long line, because its end often has the reason of an error. */
+function shortened(text: string): string {
+  if (text.length <= MAX_LENGTH) return text;
+  return `${text.slice(0, MAX_LENGTH - KEPT_END)} ... ${text.slice(-KEPT_END)}`;
 }

@@ -3,6 +3,8 @@ import type { Style } from '../style.ts';
 import { seconds } from './entry.ts';
 import type { Timeline } from './timeline.ts';
 
+const MIN_LOG_WIDTH = 20;
+
 /** Formats a timeline for a terminal, followed by the logs of stuck nodes. */
 export function formatTimeline({ entries, logs }: Timeline, { paint, width }: Style, indent: string): string {
   const column = seconds(entries.at(-1)!.time).length;
@@ -19,9 +21,20 @@ export function formatTimeline({ entries, logs }: Timeline, { paint, width }: St
   });
   const excerpts = Object.entries(logs).map(([node, lines]) => [
     paint.dim(`log of ${node} since its last start`),
-    ...lines.map((line) => `  ${cut(line, room)}`),
+    ...lines.flatMap((line) => logRows(line, room)).map((row) => `  ${row}`),
   ]);
   return [[paint.dim('timeline (s)'), ...rows], ...excerpts]
     .map((lines) => lines.map((line) => indent + line).join('\n'))
     .join('\n\n');
+}
+
+/** Continues a long log line on indented rows. Its reason usually comes last, after a time, a level and a source. */
+function logRows(line: string, room: number): string[] {
+  const width = Math.max(MIN_LOG_WIDTH, room - 2);
+  if (cut(line, room) === line) return [line];
+  // A line of JSON may have no space to break at.
+  const rows = wrap(line, width)
+    .split('\n')
+    .flatMap((row) => row.match(new RegExp(`.{1,${width}}`, 'gsu')) ?? []);
+  return rows.map((row, i) => (i === 0 ? row : `  ${row}`));
 }
