@@ -89,16 +89,9 @@ function checkUnder(
   const findings = new Findings(history);
   const checks = { history, findings, faults: new LeaseFaults(history, faults), grace, staleRenewals };
   const counts = { granted: 0, ended: 0 };
-  for (const [key, operations] of operationsByKey(history, FUNCTIONS)) {
-    for (const op of operations) {
-      if (op.f !== 'lock' || op.outcome !== 'ok') continue;
-      const { revision, owner } = op.result as { readonly revision: number; readonly owner: unknown };
-      if (owner === key) continue;
-      const owned = owner === null ? 'no lease owned the lock' : `lease ${owner} owned the lock`;
-      const message = () =>
-        phrase`${nameOp(history, op.event, 'lock request')} for lease ${key} was granted at revision ${revision}, but at that revision ${owned}.`;
-      findings.add('lock-without-lease', [op.event], message, key);
-    }
+  for (const [, operations] of operationsByKey(history, FUNCTIONS)) {
+    for (const op of operations)
+      if (op.f === 'lock' && op.outcome === 'ok') checkLock(checks, op, operations);
     const grant = operations.find(({ f, outcome }) => f === 'grant' && outcome === 'ok');
     if (grant === undefined) continue;
     counts.granted++;
@@ -121,6 +114,28 @@ function checkUnder(
     compared: { count: counts.granted, unit: 'lease' },
     vacuous: counts.ended === 0 ? ['no lease expired or was revoked'] : [],
   });
+}
+
+/** A lock must belong to its lease at the revision of the grant. The counterexample also shows what may have ended the lease. */
+function checkLock({ history, findings }: Checks, lock: Operation, ofLease: readonly Operation[]): void {
+  const { key, result } = lock;
+  const { revision, owner } = result as { readonly revision: number; readonly owner: unknown };
+  if (owner === key) return;
+  const earlier = ofLease.filter(({ begin }) => begin < lock.end);
+  const revoke = earlier.find(({ f, outcome }) => f === 'revoke' && outcome !== 'fail');
+  const extension = earlier.findLast(
+    ({ f, outcome }) => (f === 'grant' || f === 'renew') && outcome === 'ok',
+  );
+  const cause = revoke ?? extension;
+  const owned = owner === null ? 'no lease owned the lock' : `lease ${owner} owned the lock`;
+  const message = () => {
+    const granted = phrase`${nameOp(history, lock.event, 'lock request')} for lease ${key} was granted at revision ${revision}, but at that revision ${owned}.`;
+    if (cause === undefined) return granted;
+    return cause === revoke
+      ? phrase`${granted} Before the lock request completed, ${nameOf(history, cause)} asked to end the lease.`
+      : phrase`${granted} The lease was last extended by ${nameOf(history, cause)}, and no client had revoked it.`;
+  };
+  findings.add('lock-without-lease', [...(cause ? [cause.event] : []), lock.event], message, key);
 }
 
 function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, isRevoked: boolean): void {

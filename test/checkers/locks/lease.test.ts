@@ -96,6 +96,16 @@ test.each<[string, StoryOp[], string[]]>([
   expect(check(lease(), historyWith(GRANT, ...story)).anomalies.map(({ kind }) => kind)).toEqual(kinds);
 });
 
+test.each<[string, StoryOp[], string]>([
+  ['the revocation that ended its lease', [at(50, 'renew'), at(110, 'revoke')], 'revoke'],
+  ['the last extension of a lease that expired', [at(50, 'renew'), at(9_000, 'revoke')], 'renew'],
+])('a lock without a lease is shown with %s', (_, story, f) => {
+  const lock = at(100, 'lock', { to: 3_000, result: { revision: 5, owner: null } });
+  const history = historyWith(GRANT, lock, ...story);
+  const [anomaly] = check(lease(), history).anomalies;
+  expect(anomaly!.ops.map((event) => history.fName(event))).toEqual([f, 'lock']);
+});
+
 test('staleRenewals permits only renewals, and only soon after a revocation', () => {
   const isValid = (...story: StoryOp[]) =>
     check(lease({ staleRenewals: true }), historyWith(GRANT, ...story)).valid;
