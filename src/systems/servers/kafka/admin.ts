@@ -109,10 +109,10 @@ export async function configureTopic(
   response.list(() => response.outcome());
 }
 
-/** Raises `metadata.version` to the highest level that a broker supports, which ends an upgrade. */
-export async function raiseMetadataVersion({ address }: NodeLocation): Promise<void> {
-  const feature = 'metadata.version';
-  const versions = await request(address, 18, 3, [text('momus'), text('1')]);
+/** Raises `metadata.version` and every other feature, except the `kept` ones, to the highest level that a broker supports. */
+export async function raiseFeatures({ address }: NodeLocation, kept: readonly string[]): Promise<void> {
+  // Earlier versions of this request omit the features whose lowest level is 0.
+  const versions = await request(address, 18, 4, [text('momus'), text('1')]);
   const int16 = () => versions.int(2);
   const [_error, _apis, _throttle] = [
     int16(),
@@ -121,11 +121,12 @@ export async function raiseMetadataVersion({ address }: NodeLocation): Promise<v
   ];
   const supported = versions.tags().get(0)!;
   const ranges = supported.structures(() => [supported.text(), supported.int(2), supported.int(2)] as const);
-  const [, , highest] = ranges.find(([name]) => name === feature)!;
-  const update = [text(feature), int(2, highest), int(1, 1), END];
-  const response = await call(address, 57, 1, [CHANGE_TIMEOUT, list([update]), FALSE]);
+  const updates = ranges
+    .filter(([name, , highest]) => highest > 0 && !kept.includes(name))
+    .map(([name, , highest]) => [text(name), int(2, highest), int(1, 1), END]);
+  const response = await call(address, 57, 1, [CHANGE_TIMEOUT, list(updates), FALSE]);
   response.outcome();
-  response.list(() => [response.text(), response.outcome()]);
+  response.structures(() => [response.text(), response.outcome()]);
 }
 
 /** Sends a request whose response begins with its throttle time, and skips that field. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type Cluster, type NodeLocation, SECOND, startRoles } from '../toolkit.ts';
+import { bootstrapWaiter } from '../shared/bootstrap-waiter.ts';
+import { type Cluster, MILLISECOND, type NodeLocation, SECOND, startRoles } from '../toolkit.ts';
 import { createTopic, hasCoordinator, metadata } from './admin.ts';
 import { WARM_UP_TOPIC } from './client/driver.ts';
 import { dataOf, identityOf, propertiesText, replicasIn } from './configuration.ts';
@@ -13,7 +13,7 @@ export const STARTS_WITHIN = 120 * SECOND;
 export const LOGS = ['log0', 'log1', 'log2', 'log3'] as const;
 
 const CLUSTER_ID = idOf('momus-kafka-test');
-const RETRY_MS = 100;
+const until = bootstrapWaiter({ within: STARTS_WITHIN, every: 100 * MILLISECOND });
 
 /** Formats and starts the nodes, and creates the topics and the coordinators. */
 export async function bootstrap(cluster: Cluster, settings: Settings): Promise<void> {
@@ -68,18 +68,4 @@ async function format(cluster: Cluster, node: NodeLocation, settings: Settings):
 /** Encodes 16 characters as a Kafka UUID. */
 function idOf(name: string): string {
   return Buffer.from(name).toString('base64url');
-}
-
-async function until(goal: string, isDone: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + STARTS_WITHIN / 1e6;
-  let reason = '';
-  while (performance.now() < deadline) {
-    try {
-      if (await isDone()) return;
-    } catch (error) {
-      reason = `: ${(error as Error).message}`;
-    }
-    await sleep(RETRY_MS);
-  }
-  throw new Error(`the new cluster did not ${goal}${reason}`);
 }

@@ -14,7 +14,7 @@ import { serverProperties } from './configuration.ts';
 import { javaCommand, LOG4J_PROPERTIES, PROGRAMS } from './java.ts';
 import { MAINTENANCE } from './maintenance.ts';
 import type { Settings } from './parameters.ts';
-import { UPGRADE } from './upgrade.ts';
+import { upgradeWith } from './upgrade.ts';
 import { BROKER_PORT } from './wire.ts';
 
 const ASSERTIONS: readonly LogAssertion[] = [
@@ -26,9 +26,15 @@ const ASSERTIONS: readonly LogAssertion[] = [
   // A broker survives these errors, but its groups, transactions or metadata are then out of date.
   {
     forbid: 'a coordinator cannot replay its log',
-    pattern: /Failed to load metadata from .*IllegalStateException/,
+    // Up to 4.1 the line names the exception. Later releases print only the message of its wrapper.
+    pattern: /Failed to load metadata from .*(IllegalStateException|due to (Replaying|Deserializing) record)/,
   },
-  { forbid: 'a broker cannot apply the metadata log', pattern: /Encountered metadata loading fault/ },
+  {
+    forbid: 'a transaction coordinator cannot replay its log',
+    pattern: /Error loading transactions from transaction log/,
+  },
+  // A loading fault is fatal on these nodes, because each is also a controller.
+  { forbid: 'a broker cannot apply the metadata log', pattern: /Encountered metadata publishing fault/ },
 ];
 
 /** Deploys nodes that are each a broker and a controller. */
@@ -64,7 +70,7 @@ export function kafkaDeployment({ parameters }: DeployOptions): ProcessDeploymen
     leads: async (node) => (await metadata(node, [LOGS[0]])).partitions[0]?.leader === node.number,
     caughtUp: isInSync,
     maintenance: MAINTENANCE,
-    upgrade: UPGRADE,
+    upgrade: upgradeWith(settings),
     assertions: ASSERTIONS,
     newClient: programClient((_, nodes) => clientCommand(nodes, settings), { shared: true }),
   };

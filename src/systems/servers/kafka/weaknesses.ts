@@ -61,15 +61,23 @@ const LATE_END_OF_TRANSACTION: Weakness = {
   message: /transaction|the group/,
 };
 
+/** Two in-sync replicas have each message. Without eligible leader replicas (KIP-966), the last of them can be elected after a loss. */
+function lazyFlushWith(chosen: ReadonlyMap<string, string>): Weakness[] {
+  const eligible = chosen.get('eligible.leader.replicas.version');
+  const copies = eligible === '0' ? 1 : 2;
+  const nodes = Math.min(copies, Number(chosen.get('min.insync.replicas') ?? copies));
+  // Eligible leader replicas are the default since 4.1.
+  const inOldReleases =
+    eligible === undefined && nodes > 1 ? [{ ...LAZY_FLUSH, nodes: 1, fixedIn: '4.1' }] : [];
+  return [{ ...LAZY_FLUSH, nodes }, ...inOldReleases];
+}
+
 /** The failures that Kafka's documentation allows with these parameters and drawn settings. */
 export function weaknessesWith(settings: Settings): Weakness[] {
   const chosen = chosenSettings(settings);
-  // Two in-sync replicas have each message. Without eligible leader replicas (KIP-966), the last of them can be elected after a loss.
-  const copies = chosen.get('eligible.leader.replicas.version') === '0' ? 1 : 2;
-  const nodes = Math.min(copies, Number(chosen.get('min.insync.replicas') ?? copies));
   return [
     ...(Number(chosen.get('transaction.version')) < 2 ? [LATE_END_OF_TRANSACTION] : []),
-    ...(chosen.get('log.flush.interval.messages') === '1' ? [] : [{ ...LAZY_FLUSH, nodes }]),
+    ...(chosen.get('log.flush.interval.messages') === '1' ? [] : lazyFlushWith(chosen)),
     ...(settings.acks === '1' ? [LEADER_ACKS, REPEATED_SENDS] : []),
     ...(chosen.get('unclean.leader.election.enable') === 'true' ? [UNCLEAN_ELECTION] : []),
   ];

@@ -3,15 +3,15 @@ import { readPlainParameters } from '../../../../src/core/spec/plain-parameters.
 import { serverProperties } from '../../../../src/systems/servers/kafka/configuration.ts';
 import { kafka } from '../../../../src/systems/servers/kafka/kafka.ts';
 import type { Settings } from '../../../../src/systems/servers/kafka/parameters.ts';
-import { UPGRADE } from '../../../../src/systems/servers/kafka/upgrade.ts';
+import { upgradeWith } from '../../../../src/systems/servers/kafka/upgrade.ts';
 
 const settingsOf = (given: Record<string, string>) =>
   readPlainParameters(kafka.parameters, given, 'kafka') as Settings;
 
 /** The faults after which a campaign excuses an anomaly. */
 const excuses = (given: Record<string, string>, anomaly: string) =>
-  kafka.weaknesses!(settingsOf(given)).flatMap(({ anomalies, after }) =>
-    anomalies.includes(anomaly) ? after! : [],
+  kafka.weaknesses!(settingsOf(given)).flatMap(({ anomalies, after, fixedIn }) =>
+    anomalies.includes(anomaly) && fixedIn === undefined ? after! : [],
   );
 
 test('by default only a power loss excuses lost data, and with fsync nothing does', () => {
@@ -44,7 +44,8 @@ test("a user's setting replaces Momus's, and a feature is no broker setting", ()
 });
 
 test('an upgrade begins at version 4.0 or later, and does not go back to an older release', () => {
-  expect(UPGRADE.whyUnsupported!([4, 0, 1], [4, 3, 0])).toBeUndefined();
-  expect(UPGRADE.whyUnsupported!([3, 9, 1], [4, 3, 0])).toContain('need Kafka 4');
-  expect(UPGRADE.whyUnsupported!([4, 3, 0], [4, 1, 2])).toContain('newer release');
+  const upgrade = upgradeWith(settingsOf({}));
+  expect(upgrade.whyUnsupported!([4, 0, 1], [4, 3, 0])).toBeUndefined();
+  expect(upgrade.whyUnsupported!([3, 9, 1], [4, 3, 0])).toContain('need Kafka 4');
+  expect(upgrade.whyUnsupported!([4, 3, 0], [4, 1, 2])).toContain('newer release');
 });
