@@ -1,3 +1,4 @@
+import { FAILOVER_CAUSES } from '../shared/failover-causes.ts';
 import type { UpstreamBug, Weakness } from '../toolkit.ts';
 
 const EMPTY_LOCK_FILE = {
@@ -18,11 +19,19 @@ export const WEAKNESSES: readonly Weakness[] = [
   },
 ];
 
+export const ASYNCHRONOUS_FAILOVER: Weakness = {
+  about:
+    'with asynchronous replication, a failover loses the commits that the promoted standby has not received',
+  source: 'https://patroni.readthedocs.io/en/latest/replication_modes.html',
+  anomalies: ['lost data'],
+  after: FAILOVER_CAUSES,
+};
+
 export const HUNG_RECOVERY: UpstreamBug = {
   about: 'the postmaster neither exits nor serves clients if crash recovery fails',
   link: 'found/servers/postgresql',
   anomalies: ['never-recovered', 'unresponsive'],
   message: /the database system is in recovery mode/,
   after: ['disk error', 'full disk'],
-  versions: [{ since: '18.4' }],
+  versions: [{ since: '18.4', fixedIn: '18.7' }],
 };

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import { CLIENT_PORT } from '../etcd/api.ts';
 import { ETCD, etcdProcess } from '../etcd/process.ts';
+import { bootstrapWaiter } from '../shared/bootstrap-waiter.ts';
 import { ask } from '../shared/http.ts';
 import {
   type Cluster,
@@ -19,7 +19,8 @@ import { newClient } from './clients.ts';
 import { PG } from './connection.ts';
 import { maintenanceOf } from './maintenance.ts';
 import type { ClusterOptions } from './options.ts';
-import { acceptsQueries, schemaFor, serverTime } from './server.ts';
+import { acceptsQueries, schemaFor, serverTime, tablesUsedBy } from './server.ts';
+import { valueAt } from './session.ts';
 import { dataDirOf } from './single.ts';
 import { UPGRADE } from './upgrade.ts';
 
@@ -30,6 +31,8 @@ const TTL = 20;
 
 /** How long the first election may take, in seconds. */
 const ELECTION_TIMEOUT = 90;
+
+const until = bootstrapWaiter({ within: ELECTION_TIMEOUT * SECOND, every: SECOND });
 
 /** Each node runs PostgreSQL under Patroni, and an etcd member. Patroni stores the primary's lease in etcd. */
 export function patroniDeployment(options: ClusterOptions, synchronous: boolean): ProcessDeployment {
@@ -55,7 +58,7 @@ export function patroniDeployment(options: ClusterOptions, synchronous: boolean)
       etcdProcess(node, nodes, start),
       { name: 'patroni', command: ['patroni', join(node.home, 'patroni.yml')] },
     ],
-    bootstrap: (cluster) => bootstrap(cluster, options),
+    bootstrap: (cluster) => bootstrap(cluster, options, synchronous),
     mayEnd: [
       {
         says: /No more machines in the cluster/,
@@ -93,20 +96,7 @@ export function patroniWithRoles(options: ClusterOptions, synchronous: boolean):
         .map((process) => ({ ...process, supervises: !isEtcd(node) })),
     ready: async (node) =>
       isEtcd(node) ? (await ask(`http://${node.address}:${CLIENT_PORT}/health`)).ok : acceptsQueries(node),
-    async bootstrap(cluster) {
-      await shared.bootstrap!(cluster);
-      if (synchronous) await waitForSynchronousStandby(cluster.nodes.filter((node) => !isEtcd(node)));
-    },
   };
-}
-
-/** Patroni cannot fail over before it has chosen a synchronous standby. */
-async function waitForSynchronousStandby(nodes: readonly NodeLocation[]): Promise<void> {
-  for (let seconds = 0; seconds < ELECTION_TIMEOUT; seconds++) {
-    for (const { address } of nodes) if ((await ask(`http://${address}:${REST_PORT}/sync`)).ok) return;
-    await sleep(1_000);
-  }
-  throw new Error('Patroni chose no synchronous standby');
 }
 
 function isEtcd({ role }: NodeLocation): boolean {
@@ -180,8 +170,8 @@ function configuration(
   };
 }
 
-/** Starts the nodes, then tries to create the tables on each node in turn until the primary accepts them. */
-async function bootstrap(cluster: Cluster, options: ClusterOptions): Promise<void> {
+/** Starts the nodes, then tries to create the tables on each node in turn until the primary accepts them. Ends when any standby could take over. */
+async function bootstrap(cluster: Cluster, options: ClusterOptions, synchronous: boolean): Promise<void> {
   const nodes = cluster.nodes.filter((node) => !isEtcd(node));
   if (options.age !== undefined) {
     const directory = dataDirOf(nodes[0]!);
@@ -199,4 +189,21 @@ async function bootstrap(cluster: Cluster, options: ClusterOptions): Promise<voi
     '-c',
     `until ${create}; do sleep 0.5; done`,
   ]);
+  // A standby accepts queries before Patroni has created its replication slot. If it were promoted then, it would lack the tables.
+  const [table] = tablesUsedBy(options.workload);
+  for (const node of nodes) await until(`replicate to ${node.id}`, () => isReplicating(node, table!));
+  // Patroni cannot fail over before it has chosen a synchronous standby.
+  if (synchronous) await until('choose a synchronous standby', () => hasSynchronousStandby(nodes));
+}
+
+/** Whether a server has a table, and is the primary or streams from it. */
+async function isReplicating({ address }: NodeLocation, table: string): Promise<boolean> {
+  const streams = "EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')";
+  const condition = `to_regclass('${table}') IS NOT NULL AND (NOT pg_is_in_recovery() OR ${streams})`;
+  return (await valueAt(address, condition)) === 'true';
+}
+
+async function hasSynchronousStandby(nodes: readonly NodeLocation[]): Promise<boolean> {
+  for (const { address } of nodes) if ((await ask(`http://${address}:${REST_PORT}/sync`)).ok) return true;
+  return false;
 }

@@ -1,6 +1,6 @@
 import type { Guarantee, System } from '../toolkit.ts';
 import { postgresDeployment } from './deployment.ts';
-import { HUNG_RECOVERY, WEAKNESSES } from './known-failures.ts';
+import { ASYNCHRONOUS_FAILOVER, HUNG_RECOVERY, WEAKNESSES } from './known-failures.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 import { TUNABLES } from './tunables.ts';
 
@@ -60,7 +60,8 @@ export const postgres: System = {
     // on the whole table. That would hide missing locks on single rows.
     settings: 'deadlock_timeout=10ms;seq_page_cost=100',
   })),
-  weaknesses: () => WEAKNESSES,
+  weaknesses: ({ replication }) =>
+    replication === 'async' ? [...WEAKNESSES, ASYNCHRONOUS_FAILOVER] : WEAKNESSES,
   upstreamBugs: () => [HUNG_RECOVERY],
   worlds: ['virtual', 'linux', 'running'],
   module: import.meta.url,

@@ -1,5 +1,5 @@
 import type { Login } from '../shared/sql/login.ts';
-import type { SqlSession } from '../shared/sql/session.ts';
+import { column, type SqlSession, withSession } from '../shared/sql/session.ts';
 import type { NodeId } from '../toolkit.ts';
 import { connect } from './connection.ts';
 
@@ -16,4 +16,12 @@ export async function openSession(address: string, node?: NodeId, login?: Login)
       connection.end().catch(() => {});
     },
   };
+}
+
+/** The value of an expression on one server, as text. */
+export async function valueAt(address: string, expression: string): Promise<string | undefined> {
+  const [value] = await withSession(openSession(address), (session) =>
+    column(session, `SELECT ${expression}`),
+  );
+  return value;
 }

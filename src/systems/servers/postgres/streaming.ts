@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { equalReplicas } from '../shared/sql/replicas.ts';
-import { column, type SqlSession, withSession } from '../shared/sql/session.ts';
+import type { SqlSession } from '../shared/sql/session.ts';
 import {
   type Cluster,
   type NodeLocation,
@@ -11,7 +11,7 @@ import {
 } from '../toolkit.ts';
 import type { ClusterOptions } from './options.ts';
 import { tablesOf } from './server.ts';
-import { openSession } from './session.ts';
+import { openSession, valueAt } from './session.ts';
 import { createTables, dataDirOf, singleDeployment, startNewServer } from './single.ts';
 
 /** The maximum number of polls while waiting for a standby to catch up, and the polling interval in ms. */
@@ -111,12 +111,4 @@ async function hasCaughtUp(node: NodeLocation, primary: NodeLocation): Promise<b
   const flushed = await valueAt(primary.address, 'pg_current_wal_flush_lsn()');
   await sleep(POLL_INTERVAL);
   return (await valueAt(node.address, `pg_last_wal_replay_lsn() >= '${flushed}'::pg_lsn`)) === 'true';
-}
-
-/** The value of an expression on one server, as text. */
-async function valueAt(address: string, expression: string): Promise<string | undefined> {
-  const [value] = await withSession(openSession(address), (session) =>
-    column(session, `SELECT ${expression}`),
-  );
-  return value;
 }
