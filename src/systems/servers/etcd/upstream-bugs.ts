@@ -79,6 +79,13 @@ export const UPSTREAM_BUGS: readonly UpstreamBug[] = [
     ],
   },
   {
+    about: 'a lock is granted to a waiter whose lease has ended',
+    link: `${REPOSITORY}/pull/11408`,
+    anomalies: ['lock-without-lease'],
+    // Version 3.4 never got the fix.
+    versions: [{ since: '3.4', fixedIn: '3.5' }],
+  },
+  {
     about: 'a transaction that deletes an open range and updates a key in it crashes the server',
     link: 'found/servers/etcd-transaction-panic',
     anomalies: ['crashed'],

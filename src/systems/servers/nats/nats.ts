@@ -28,6 +28,14 @@ const WRITE_ERROR_ASSERTIONS: Weakness = {
   after: ['disk error', 'full disk'],
 };
 
+const READ_ERROR_ASSERTIONS: Weakness = {
+  about:
+    'the server has Antithesis assertions for unreadable data, which it finds in a damaged file and survives',
+  source: WRITE_ERROR_ASSERTIONS.source,
+  anomalies: ['Filestore encountered read error', 'Filestore msg block encountered read error'],
+  after: ['disk error', 'full disk', 'corruption'],
+};
+
 const UNPROTECTED_WIPES: Weakness = {
   about:
     'before version 2.12, a server with an empty disk may vote for a server that lacks committed messages',
@@ -76,8 +84,8 @@ export const nats: System = {
   variants: [{ reads: 'confirmed' }, { reads: 'confirmed', sync: 'always' }],
   weaknesses: (parameters) =>
     (new Map(ownSettings(parameters)).get('jetstream.sync_interval') ?? parameters.sync) === 'always'
-      ? [WRITE_ERROR_ASSERTIONS, UNPROTECTED_WIPES]
-      : [LAZY_SYNC, WRITE_ERROR_ASSERTIONS, UNPROTECTED_WIPES],
+      ? [WRITE_ERROR_ASSERTIONS, READ_ERROR_ASSERTIONS, UNPROTECTED_WIPES]
+      : [LAZY_SYNC, WRITE_ERROR_ASSERTIONS, READ_ERROR_ASSERTIONS, UNPROTECTED_WIPES],
   upstreamBugs: (parameters) => upstreamBugs(parameters as Settings),
   // Message block files, of both a stream and its Raft log.
   checksummedFiles: '*.blk',

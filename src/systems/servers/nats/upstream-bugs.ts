@@ -27,7 +27,7 @@ const WITH_ANY_READS: readonly UpstreamBug[] = [
     anomalies: ['Stream encountered write error'],
     operation: /Nats-Expected-Last-Msg-Id/,
     without: DISK_FAULTS,
-    versions: [{ since: '2.15' }],
+    versions: [{ since: '2.14' }],
   },
 ];
 

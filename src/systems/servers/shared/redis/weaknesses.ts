@@ -1,20 +1,5 @@
 import type { Weakness } from '../../toolkit.ts';
-
-/** Any fault that can separate a primary from its replicas, or restart a server. */
-const FAILOVER_CAUSES = [
-  'partition',
-  'slow links',
-  'connection reset',
-  'pause',
-  'slow disk',
-  'kill',
-  'power loss',
-  'restart',
-  'upgrade',
-  'disk error',
-  'full disk',
-  'clock skew',
-];
+import { FAILOVER_CAUSES } from '../failover-causes.ts';
 
 export const ASYNCHRONOUS_REPLICATION: Weakness = {
   about:
@@ -57,7 +42,8 @@ export const DAMAGED_LOGS: readonly Weakness[] = [
       'Redis does not start with a torn write in its append-only file until redis-check-aof has repaired it',
     source: PERSISTENCE,
     anomalies: ['crashed'],
-    after: ['power loss'],
+    // After a failed sync, the pages that were not written can read as zeros.
+    after: ['power loss', 'disk error'],
     // A base file is synced before it is used, so it cannot be torn.
     message: /Bad file format reading the append only file(?! \S*\.base\.)/,
   },
