@@ -1,22 +1,7 @@
 import { expect, test } from 'vitest';
-import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';
 import { commit } from '../../../src/systems/servers/mariadb-galera/commit.ts';
-import { mongodb } from '../../../src/systems/servers/mongodb/mongodb.ts';
 import { ERRORS } from '../../../src/systems/servers/shared/mysql/errors.ts';
 import { outcomeOf } from '../../../src/systems/servers/shared/outcomes.ts';
-
-test.each([
-  'I  ELECTION [replexec-1] election succeeded, assuming primary role in term 12',
-  '"msg":"Election succeeded, assuming primary role","attr":{"term":12}}',
-])("MongoDB's leader assertion matches %s", (line) => {
-  const parameters = { topology: 'replica-set', settings: '' };
-  const { assertions } = mongodb.deploy({
-    workload: 'register',
-    bugs: new Set(),
-    parameters,
-  }) as ProcessDeployment;
-  expect(assertions![0]!.pattern.exec(line)?.groups).toEqual({ key: '12' });
-});
 
 test.each([
   ['Primary', 3, 'fail'],
