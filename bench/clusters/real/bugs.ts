@@ -22,7 +22,13 @@ const DIVERGED = /^(disagreement: .*"log entry"|(lost|missing|nonlinearizable|fa
 
 const ELECT = /^elect$/;
 
-const OPENRAFT_0_9_26 = { 'a deposed leader skips the entries that it has purged': { anomaly: LOG_GAP } };
+const OPENRAFT_0_9_26 = {
+  'a deposed leader skips the entries that it has purged': { anomaly: LOG_GAP },
+  'a leader stops, because it takes a closed replication channel for a storage error': {
+    anomaly: /^crashed: .*replication channel closed/,
+    unless: LOG_GAP,
+  },
+};
 const OPENRAFT_0_9_24 = {
   '#1802: an entry is committed without a quorum': {
     anomaly: DIVERGED,
@@ -62,6 +68,12 @@ const HASHICORP_RAFT = {
   '#697: a follower installs the same snapshot endlessly': { anomaly: /^livelock/ },
   'VerifyLeader succeeds on a former leader': { anomaly: /^stale/ },
   'no request succeeds again': { anomaly: /^never-recovered/ },
+  'Bolt panics, because a failed sync of its meta page leaves it with the wrong freelist': {
+    anomaly: /^crashed: (?!.*log not found)/,
+    faults: [DISK_ERROR],
+    // The panicking goroutine is in Bolt.
+    log: /\[running\]:\n(.+\n)*?github\.com\/boltdb\/bolt\./,
+  },
 };
 
 /** Offsets are those of the amd64 packages of Debian 12. */
@@ -137,7 +149,7 @@ export const REAL_BUGS: readonly RealBug[] = [
       faults: [DISK_ERROR],
       unless: /^(livelock|crashed|never-recovered)/,
     },
-    'a follower never catches up, although it gets snapshots': {
+    '#697, probably: a follower never catches up, although it gets snapshots': {
       anomaly: /^never-caught-up: /,
       without: DISK_ERROR,
       log: /installing snapshot on|failed to get previous log/,

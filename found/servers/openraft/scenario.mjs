@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { host, network, sleep } from 'momus/test';
 
-const NODES = ['a', 'b', 'c'];
+export const NODES = ['a', 'b', 'c'];
 // No election, snapshot or purge happens by itself.
 const SETTINGS = ['heartbeat=500', 'snapshot-every=1000', 'keep-logs=1000'];
 
@@ -39,13 +39,13 @@ export async function replicateAfterDeposal({ purges }) {
   assert.ok((await call(behind, 'status')).value.applied >= applied, `${behind} has not caught up`);
 }
 
-async function leaderAmong(nodes) {
+export async function leaderAmong(nodes) {
   for (;;) {
     for (const node of nodes) if ((await call(node, 'status')).value.leads) return node;
     await sleep('100 ms');
   }
 }
 
-async function call(node, f, value) {
+export async function call(node, f, value) {
   return (await fetch(`http://${node}:8080/`, { method: 'POST', body: JSON.stringify({ f, value }) })).json();
 }
