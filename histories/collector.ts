@@ -7,6 +7,7 @@ import { HistoryFileError } from './history-file-error.ts';
 import { OtherNumbering } from './numbering.ts';
 import { type Marks, type MessageCode, NEMESIS, type OpEvent, TYPE_CODE } from './op.ts';
 import { jsonOf, plainValue } from './plain-value.ts';
+import { isRejectionKind } from './rejections.ts';
 
 /**
  * Builds a history from the events of a file.
@@ -140,15 +141,16 @@ function toOpEvent(event: EventLine, index: number): OpEvent {
 }
 
 function marksOf(event: EventLine): Marks | undefined {
-  const { 'final?': isFinal, final = isFinal, position, link, request, messageCode } = event;
+  const { 'final?': isFinal, final = isFinal, position, link, request, messageCode, rejection } = event;
   const hasCode = typeof messageCode === 'string';
-  const hasFlag = final === true || request === true;
+  const hasFlag = final === true || request === true || isRejectionKind(rejection);
   if (!hasFlag && position === undefined && link === undefined && !hasCode) return undefined;
   return {
     ...(final === true && { final }),
     ...(position !== undefined && { position }),
     ...(link !== undefined && { link }),
     ...(request === true && { request }),
+    ...(isRejectionKind(rejection) && { rejection }),
     ...(hasCode && { messageCode: messageCode as MessageCode }),
   };
 }

@@ -22,6 +22,8 @@ export interface EventLine {
   readonly link?: unknown;
   readonly request?: unknown;
   readonly messageCode?: unknown;
+  /** The meaning that a client declared for its error. */
+  readonly rejection?: unknown;
   /** Present in the first event of a file that Momus wrote. */
   readonly formatVersion?: unknown;
 }

@@ -20,6 +20,7 @@ export {
   type OpEvent,
   type OpType,
   type Process,
+  type Rejection,
   TYPE_CODE,
 } from './op.ts';
 export { type ReadHistory, type ReadOptions, readHistory } from './read.ts';

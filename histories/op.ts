@@ -32,6 +32,13 @@ export interface Op {
   readonly marks?: Marks | undefined;
 }
 
+/**
+ * Why a working system rejects an operation. `condition`: the data does not meet the operation's condition, as in a
+ * compare-and-set mismatch. `contention`: another client holds a resource, which must become free eventually. `decision`: the
+ * rejection is a valid result, such as the abort of an atomic commitment.
+ */
+export type Rejection = 'condition' | 'contention' | 'decision';
+
 /** Additional fields that only some events have. */
 export interface Marks {
   /** Whether a read is a final read, made after the system has settled (Maelstrom's `:final?`). */
@@ -41,6 +48,8 @@ export interface Marks {
   readonly link?: unknown;
   /** Set for an HTTP request that a function test sent outside `record(...)`. Checkers do not see such operations. */
   readonly request?: true | undefined;
+  /** Set if the client declared that this `fail` completion is a normal response. */
+  readonly rejection?: Rejection | undefined;
   /** Set if the event's text is one of Momus's own messages, such as a counterexample. Fingerprints use this code in place of the text. */
   readonly messageCode?: MessageCode | undefined;
 }

@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../histories/maintenance-events.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
+import { rejectionOf } from '../../histories/rejections.ts';
 import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -9,7 +10,6 @@ import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
-import { isUnmetCondition } from './progress.ts';
 
 /** Options of `availability`. */
 export interface AvailabilityOptions {
@@ -74,7 +74,7 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
     const side = sideOf(op);
     const sum = tally[side]!;
     sum.operations++;
-    if (op.outcome === 'ok' || isUnmetCondition(op.outcome, history.error(op.event))) sum.ok++;
+    if (op.outcome === 'ok' || rejectionOf(history.op(op.event)) === 'condition') sum.ok++;
     else if (demanded && !excusing.some((span) => excuses(span, op)))
       findings.add('unavailable', [op.event], () => unavailable(history, op, side), op.key);
   }

@@ -1,6 +1,7 @@
 import { isClientProgramError } from '../../histories/client-program-errors.ts';
 import type { History } from '../../histories/history.ts';
-import { INVOKE, type Nanos, NEMESIS, OK, type Op } from '../../histories/op.ts';
+import { INVOKE, type Nanos, NEMESIS, OK } from '../../histories/op.ts';
+import { isAnswer } from '../../histories/rejections.ts';
 import { STUCK, STUCK_CHANGE, UNRECOVERED } from '../../histories/stuck-events.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, Checker, Verdict } from '../checker.ts';
@@ -10,7 +11,6 @@ import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
 import { RETURN_NULL, readsOfMissingKeys } from './missing-keys.ts';
 import { OutageExcuses } from './outage-excuses.ts';
-import { CONTENTION_CODES, RESPONSE_CODES } from './progress.ts';
 import { writes } from './reads.ts';
 
 export interface FinalStateOptions {
@@ -86,16 +86,9 @@ export function finalState({ finalReads, lenient = false, isHealed = false }: Fi
   };
 }
 
-/** Whether an operation succeeded, or was rejected in a way that shows a working system (such as a `cas` mismatch). */
-export function isAnswer(type: Op['type'], error = ''): boolean {
-  return type === 'ok' || (type === 'fail' && (RESPONSE_CODES.has(error) || CONTENTION_CODES.has(error)));
-}
-
 function isAnswered(history: History, invocation: number): boolean {
   const end = history.pair[invocation]!;
-  if (end < 0) return false;
-  const { type, error } = history.op(end);
-  return isAnswer(type, error);
+  return end >= 0 && isAnswer(history.op(end));
 }
 
 /** Returns the violation that these unanswered operations show, unless they are too close together or have an excuse. */

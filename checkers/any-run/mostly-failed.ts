@@ -1,11 +1,11 @@
 import type { History } from '../../histories/history.ts';
-import { FAIL, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { isAnswer } from '../../histories/rejections.ts';
 import { blindSpot } from '../blind-spot.ts';
 import type { BlindSpot } from '../checker.ts';
 import { faultsOf } from '../history/fault-spans.ts';
 import { permanentlyKilledNode } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
-import { CONTENTION_CODES, RESPONSE_CODES } from './progress.ts';
 import { INVARIANT_EVENT, type InvariantRecord } from './promises.ts';
 import { isObservation } from './reads.ts';
 
@@ -76,11 +76,7 @@ function pollsOfEventually(history: History): Set<number> {
 
 function hasFailed(history: History, invocation: number): boolean {
   const end = history.pair[invocation]!;
-  const error = history.error(end) ?? '';
-  return (
-    history.type[end] !== OK &&
-    !(history.type[end] === FAIL && (RESPONSE_CODES.has(error) || CONTENTION_CODES.has(error)))
-  );
+  return history.type[end] !== OK && !isAnswer(history.op(end));
 }
 
 /** Time in ns after a repair during which a system may still be electing a leader or replaying its log. */

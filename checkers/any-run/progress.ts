@@ -1,6 +1,7 @@
 import { isCausedByClientProgram } from '../../histories/client-program-errors.ts';
 import type { History } from '../../histories/history.ts';
-import { FAIL, INVOKE, type Nanos, NEMESIS, OK, type Op } from '../../histories/op.ts';
+import { INVOKE, type Nanos, NEMESIS, OK } from '../../histories/op.ts';
+import { rejectionOf } from '../../histories/rejections.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, livenessVerdict } from '../deadline.ts';
 import { Findings } from '../findings.ts';
@@ -10,7 +11,6 @@ import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { healingOf } from '../history/final-reads.ts';
 import { groupBy } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
-import { isMismatch } from '../linearizable/register/encode.ts';
 import { OutageExcuses } from './outage-excuses.ts';
 
 export interface ProgressOptions extends Deadline {
@@ -20,18 +20,6 @@ export interface ProgressOptions extends Deadline {
   readonly hasRecoveryCheck?: boolean;
 }
 
-/** Error codes that are normal responses, such as a compare-and-set mismatch. Any other error means that the system was unavailable. */
-export const RESPONSE_CODES: ReadonlySet<string> = new Set([
-  ...['mismatch', 'insufficient', 'empty', 'fenced', 'lease-over', 'not-held'],
-  // An abort is a valid decision of atomic commitment.
-  ...['aborted', 'vote-no'],
-  // NTP (RFC 5905) requires a panic if a clock's offset is too large to correct.
-  'panic',
-]);
-
-/** Error codes for contention, such as a lock that is already held. They count as responses unless every attempt is rejected. */
-export const CONTENTION_CODES: ReadonlySet<string> = new Set(['held']);
-
 /** The error code of an update that the system rejects because it has reached its capacity. */
 export const FULL = 'full';
 
@@ -40,11 +28,6 @@ export function mayMeanFull(error: string): boolean {
   return /\b(full|capacity|quota|oom|no ?(room|space)|(space|limit) exceeded|out of memory)\b/i.test(
     error.replaceAll(/[_-]/g, ' '),
   );
-}
-
-/** Whether an operation was rejected only because of the data that it found, as a compare-and-set is by a mismatch. */
-export function isUnmetCondition(type: Op['type'], error: string | undefined): boolean {
-  return type === 'fail' && (isMismatch(error) || error === 'insufficient' || error === 'empty');
 }
 
 /** The minimum number of attempts, all rejected due to contention, that counts as starvation. */
@@ -170,9 +153,9 @@ function outcomeOf(history: History, begin: number): Attempt['outcome'] {
   const end = history.pair[begin]!;
   if (end < 0) return 'unanswered';
   if (history.type[end] === OK) return 'answered';
-  const error = history.error(end) ?? '';
-  if (history.type[end] === FAIL && RESPONSE_CODES.has(error)) return 'answered';
-  return history.type[end] === FAIL && CONTENTION_CODES.has(error) ? 'yielded' : 'unanswered';
+  const rejection = rejectionOf(history.op(end));
+  if (rejection === undefined) return 'unanswered';
+  return rejection === 'contention' ? 'yielded' : 'answered';
 }
 
 /** The event to cite for an operation: its completion (`history.pair`), or its invocation if it never completed. */

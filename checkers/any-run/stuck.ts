@@ -19,7 +19,7 @@ import { withoutUnsupportedEffects } from './unsupported.ts';
 const MORE_TIME = 'If they only need more time, declare a bound for progress.';
 
 export const MARK_REJECTIONS =
-  'If the system is right to reject them, let your client report the error "mismatch", "insufficient", "empty", "held" or "full".';
+  'If the system is right to reject them, let your client add rejection: "condition" to its result, or report the error "mismatch", "insufficient", "empty", "held" or "full".';
 
 /** The number of stuck keys that a message names. */
 const MAX_KEYS = 8;

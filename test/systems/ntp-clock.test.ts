@@ -88,7 +88,7 @@ test('an offset below 125 ms is slewed, from there on it is stepped, and above 1
   }
   const { read, tell } = client();
   tell(1001 * SECOND);
-  expect(read()).toEqual({ type: 'fail', error: 'panic' });
+  expect(read()).toEqual({ type: 'fail', error: 'panic', rejection: 'decision' });
 });
 
 test('the bound grows with the drift of the oscillator, and a worse sample does not replace a better one', () => {

@@ -109,6 +109,7 @@ export const ALGORITHM_CONTRACTS: Readonly<Record<string, Contract>> = {
         mayConflict: true,
         hidesLosses: true,
         takes: '{ txn: number, participants: string[], from: string, to: string, amount: number }',
+        fails: ['aborted'],
         about: 'Moves money between accounts such as `n2:1`, which belongs to n2. Fails if it was aborted.',
       },
       read: {

@@ -11,7 +11,7 @@ import type { Nanos } from '../world/nanos.ts';
 import type { RandomStream } from '../world/random.ts';
 import { type Cancel, isSimulated, type Observation, type World } from '../world/world.ts';
 import { ClientThread, type ClientThreadOptions } from './client-thread.ts';
-import { invocationValue, outcomeOf, tokenOf } from './outcome.ts';
+import { invocationValue, marksOf, outcomeOf, tokenOf } from './outcome.ts';
 import { errorMessage, settle } from './settle.ts';
 
 /** The `f` of the nemesis operation that undoes every fault. All other values of `f` are fault kinds. */
@@ -279,7 +279,7 @@ export class Interpreter {
   private record(
     op: Planned,
     node: NodeId | undefined,
-    details: Pick<Op, 'type' | 'error'> & { readonly value?: unknown },
+    details: Pick<Op, 'type'> & Pick<Completion, 'value' | 'error' | 'rejection'>,
   ): void {
     this.append({
       index: this.builder.length,
@@ -291,6 +291,7 @@ export class Interpreter {
       key: op.key,
       node,
       error: details.error,
+      ...marksOf(details),
     });
   }
 

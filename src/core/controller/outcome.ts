@@ -1,4 +1,6 @@
+import type { Op } from '../../../histories/op.ts';
 import { NotPlain, plainValue } from '../../../histories/plain-value.ts';
+import { isRejectionKind, REJECTION_KINDS } from '../../../histories/rejections.ts';
 import { UsageError } from '../errors/usage-error.ts';
 import type { Completion, Invocation } from '../world/client.ts';
 import { errorMessage } from './settle.ts';
@@ -29,11 +31,20 @@ export function outcomeOf(completion: Completion, origin: Origin): Completion {
       `${describeOperation(origin)} ended ${given}; a client's invoke must return { type: "ok" }, "fail" or "info"`,
     );
   }
-  const { value, error } = completion;
+  const { value, error, rejection = null } = completion;
+  if (rejection !== null && (type !== 'fail' || !isRejectionKind(rejection)))
+    throw new UsageError(
+      `${describeOperation(origin)} ended with the type "${type}" and the rejection "${String(rejection)}"; only "fail" can have a rejection, which must be ${REJECTION_KINDS}`,
+    );
   const plain = toPlain(value, origin, 'was answered');
   // Common case: nothing to convert.
   if (Object.is(plain, value) && (error === undefined || typeof error === 'string')) return completion;
   return { ...completion, value: plain, error: error === undefined ? undefined : errorMessage(error) };
+}
+
+/** The marks with which a history records a completion, as a part of its event. */
+export function marksOf({ rejection }: Pick<Completion, 'rejection'>): Pick<Op, 'marks'> | undefined {
+  return rejection && { marks: { rejection } };
 }
 
 /** Converts the session token of a completion to plain data. Throws a `UsageError` if that is impossible. */

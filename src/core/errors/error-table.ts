@@ -1,4 +1,5 @@
 import { isInternalError } from '../../../histories/internal-errors.ts';
+import type { Rejection } from '../../../histories/op.ts';
 import type { Completion } from '../world/client.ts';
 
 /** An error that a client library may throw, and its meaning for the outcome of the operation. */
@@ -9,6 +10,8 @@ export interface KnownError {
   readonly name: string;
   /** Whether the operation definitely had no effect (`fail` rather than `info`). */
   readonly definite: boolean;
+  /** For a definite error that a working system gives: why it rejects the operation. See `Completion`. */
+  readonly rejection?: Rejection;
 }
 
 /** Known errors of sockets and Node's `fetch`, for `failedBy`. List a system's own errors before them. */
@@ -37,7 +40,8 @@ export function failedBy(
   const chain = [...errorChain(error)];
   const entry = table.find(({ match }) => chain.some((inner) => matches(inner, match, exactCodes)));
   const type = reads || entry?.definite === true ? 'fail' : 'info';
-  return { type, error: entry?.name ?? chain.map(({ message }) => message).join(': ') };
+  const text = entry?.name ?? chain.map(({ message }) => message).join(': ');
+  return { type, error: text, ...(entry?.rejection && { rejection: entry.rejection }) };
 }
 
 /** Returns `CODE: message` if an error or one of its causes means corruption or an internal failure of a server, such as PostgreSQL's class XX. */

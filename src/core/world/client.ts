@@ -1,4 +1,4 @@
-import type { Key } from '../../../histories/op.ts';
+import type { Key, Rejection } from '../../../histories/op.ts';
 import type { NodeId } from '../faults/fault.ts';
 
 /** An operation for a client to perform. */
@@ -28,6 +28,11 @@ export interface Completion {
   readonly value?: unknown;
   /** A short error code, for `fail` and `info`. */
   readonly error?: string | undefined;
+  /**
+   * For `fail`: declares that a working system gives this error, and why. Otherwise an error counts as an outage, unless the
+   * workload defines it, as `register` defines `mismatch`.
+   */
+  readonly rejection?: Rejection | undefined;
   /** The node that responded, if it is not the node that the client was opened for. */
   readonly node?: NodeId | undefined;
   /** With the guarantee `sessions-across-nodes`: a new session token, as JSON data. Null keeps the previous token. */

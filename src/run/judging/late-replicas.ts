@@ -1,10 +1,11 @@
-import { DELIVERIES, isAnswer, MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
+import { DELIVERIES, MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { OutageExcuses } from '../../../checkers/any-run/outage-excuses.ts';
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import { ANOMALIES, type AnomalyName } from '../../../checkers/glossary/anomalies.ts';
 import { formatTime } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
 import { OK } from '../../../histories/op.ts';
+import { isAnswer } from '../../../histories/rejections.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { finalOperations } from './evidence.ts';
 import { ReplicaReads } from './replica-reads.ts';
@@ -36,8 +37,8 @@ export function mayConvergeLater(spec: TestSpec, history: History): boolean {
   const { clockSkew } = new OutageExcuses().read(history);
   if (clockSkew <= MAX_OUTAGE || waited >= MAX_OUTAGE + clockSkew) return false;
   // If a queue answered at once, Momus has waited for its messages.
-  const { f, type, error } = history.op(Math.max(reads[0]!, history.pair[reads[0]!]!));
-  return (DELIVERIES.has(f) && isAnswer(type, error)) || haveDiverged(history, reads);
+  const event = history.op(Math.max(reads[0]!, history.pair[reads[0]!]!));
+  return (DELIVERIES.has(event.f) && isAnswer(event)) || haveDiverged(history, reads);
 }
 
 /** Makes the verdicts `unknown` whose anomalies such a delay explains. */

@@ -79,6 +79,7 @@ test.each([
   ['{"id":1,"type":"ok","f":"read","value":null,"got":3}', 'unknown field "got"'],
   ['{"id":1,"type":"fail","reason":"busy"}', 'unknown field "reason"'],
   ['{"id":1,"type":"ok","value":1,"Node":"n1"}', 'unknown field "Node"'],
+  ['{"id":1,"type":"fail","rejection":"busy"}', '"rejection" is not'],
   ['{"type":"ok"}', 'without the "id"'],
   ['{"id":2,"type":"ok"}', 'no pending operation'],
   ['{"id":1,"type":"ok","node":"leader"}', 'none of n1'],
@@ -162,6 +163,12 @@ test.each([
   processes[0]!.print(`{"type":"ok"${fields}}\n`);
   if (expected === 'ok') expect((await result).type).toBe('ok');
   else await expect(result).rejects.toThrow(expected);
+});
+
+test('a client program can declare its error as a rejection', () => {
+  const completion = { type: 'fail', error: 'stale', rejection: 'condition' };
+  const protocol = new Protocol(resultRulesOf({ name: 'register' }));
+  expect(protocol.parse(JSON.stringify(completion), [])).toMatchObject({ completion });
 });
 
 test.each([

@@ -1,6 +1,7 @@
-import { isUnmetCondition, mayMeanFull } from '../../../../checkers/any-run/progress.ts';
+import { mayMeanFull } from '../../../../checkers/any-run/progress.ts';
 import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import type { Key, Op } from '../../../../histories/op.ts';
+import { rejectionOf } from '../../../../histories/rejections.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Duties, Duty } from '../../../core/spec/variation.ts';
 import type { Invocation } from '../../../core/world/client.ts';
@@ -72,7 +73,7 @@ export class Baseline {
     const error = kinds.isServed(invocation.f, completion) ? undefined : errorOf(completion);
     // A mismatch does not show whether the node could have written, and neither does a lock that is held.
     const isRejected = kinds.needsSession(invocation.f) && error === undefined && type !== 'ok';
-    if (isRejected || isUnmetCondition(type, completion.error)) return;
+    if (isRejected || rejectionOf(completion) === 'condition') return;
     const service = this.serviceOf(kinds.kindOf(invocation));
     const { lastSuccess, keys, failures } = service;
     if (error === undefined) {

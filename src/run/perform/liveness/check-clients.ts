@@ -1,7 +1,7 @@
 import { FULL, mayMeanFull } from '../../../../checkers/any-run/progress.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { ClientThread } from '../../../core/controller/client-thread.ts';
-import { outcomeOf } from '../../../core/controller/outcome.ts';
+import { marksOf, outcomeOf } from '../../../core/controller/outcome.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Planned, Thread } from '../../../core/generator/generator.ts';
 import type { Completion } from '../../../core/world/client.ts';
@@ -87,7 +87,7 @@ export class CheckClients {
     const response = await new Promise<Completion>((resolve) => client.perform(op, node, resolve));
     const completion = outcomeOf(response, origin);
     const { type, value = op.value, error, node: server = node } = completion;
-    const event = this.record({ ...origin, type, value, error, node: server });
+    const event = this.record({ ...origin, type, value, error, node: server, ...marksOf(completion) });
     state.holds.note(invocation, event);
     state.onAttempt?.(invocation, event);
     state.baseline.noteUpdate(invocation, event);

@@ -1,6 +1,5 @@
-import { CONTENTION_CODES } from '../../../../checkers/any-run/progress.ts';
 import { identity } from '../../../../checkers/history/identity.ts';
-import { isMismatch } from '../../../../checkers/linearizable/register/encode.ts';
+import { rejectionOf } from '../../../../histories/rejections.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Planned } from '../../../core/generator/generator.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -50,7 +49,7 @@ export class Demands {
     const { baseline } = this;
     const { kinds } = baseline;
     const { kind, error, node, completion } = attempts.at(-1)!;
-    const isServed = error === undefined && !CONTENTION_CODES.has(completion.error!);
+    const isServed = error === undefined && rejectionOf(completion) !== 'contention';
     if ((isServed && node === target) || !baseline.hasWorked(kind)) return false;
     const duty = baseline.used.has(target) ? baseline.dutyOf(kind) : undefined;
     const isDue = duty === 'every node' || duty === 'every operation';
@@ -69,7 +68,7 @@ export class Demands {
   noteRetry(demand: Demand, attempts: readonly Attempt[]): void {
     const { error, completion } = attempts.at(-1)!;
     // After a mismatch, another operation has to show that the node can write.
-    if (isMismatch(completion.error)) [demand.subjects, demand.since] = [[], 0];
+    if (this.baseline.kinds.isMismatch(demand.op.f, completion)) [demand.subjects, demand.since] = [[], 0];
     else if (error === undefined) {
       this.served.add(demand);
       this.note(demand.op, demand.target, attempts);
@@ -93,7 +92,8 @@ export class Demands {
 
   /** Whether its latest attempt has found a lock held. */
   isContended(demand: Demand): boolean {
-    return CONTENTION_CODES.has(this.attemptsFor(demand).at(-1)?.completion.error ?? '');
+    const latest = this.attemptsFor(demand).at(-1);
+    return latest !== undefined && rejectionOf(latest.completion) === 'contention';
   }
 
   /** Describes a demand, together with the other demands that have failed in the same way since `time`. */

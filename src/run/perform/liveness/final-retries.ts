@@ -1,5 +1,6 @@
-import { DELIVERIES, isAnswer, MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
+import { DELIVERIES, MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
 import type { Op } from '../../../../histories/op.ts';
+import { isAnswer } from '../../../../histories/rejections.ts';
 import { polledNothing } from '../../../../workloads/shared/log-positions.ts';
 import type { Generator } from '../../../core/generator/generator.ts';
 import { type Draft, once } from '../../../core/generator/operations.ts';
@@ -164,14 +165,15 @@ class FailedReads implements Outage {
     return [...nodes].map((node) => ({ ...this.operations[0]!, node }));
   }
 
-  observe({ type, f, key, value, node, error, time }: Op): void {
+  observe(event: Op): void {
+    const { type, f, key, value, node, time } = event;
     if (type === 'invoke') {
       if (this.operations.length === 0) this.began = this.bound.reading();
       this.until = time;
       const id = JSON.stringify([f, key, node]);
       if (!this.seen.has(id)) this.operations.push({ f, key, value, node });
       this.seen.add(id);
-    } else if (isAnswer(type, error)) {
+    } else if (isAnswer(event)) {
       this.hasAnswered = true;
       this.operations = [];
       this.seen.clear();

@@ -1,7 +1,6 @@
-import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
-import { isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
 import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
-import type { Op } from '../../../../histories/op.ts';
+import { isMismatch } from '../../../../checkers/linearizable/register/encode.ts';
+import { type Completed, isAnswer, rejectionOf } from '../../../../histories/rejections.ts';
 import { CONTRACTS } from '../../../../workloads/operations/contracts.ts';
 import type { Hold, Operation } from '../../../../workloads/operations/operation.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
@@ -40,12 +39,17 @@ export class OperationKinds {
   }
 
   /** Whether a completion shows a working system. A system that aborts every transaction does not work. */
-  isServed(f: string, { type, error = '' }: Pick<Op, 'type' | 'error'>): boolean {
+  isServed(f: string, completion: Completed): boolean {
+    const { type, error = '' } = completion;
     const { isTransaction, fails = [] } = own(this.contract, f) ?? {};
     if (isTransaction) return type === 'ok';
-    return (
-      isAnswer(type, error) || isUnmetCondition(type, error) || (type === 'fail' && fails.includes(error))
-    );
+    return isAnswer(completion) || (type === 'fail' && fails.includes(error));
+  }
+
+  /** Whether an operation expected another value. Repeating it cannot succeed, and does not show whether the node can write. */
+  isMismatch(f: string, completion: Completed): boolean {
+    const compares = own(this.contract, f)?.fails?.includes('mismatch') ?? false;
+    return isMismatch(completion.error) || (compares && rejectionOf(completion) === 'condition');
   }
 
   /** Whether a client may fail this kind of operation because its register has no value. */

@@ -3,10 +3,12 @@ import { mayMeanFull } from '../../../../checkers/any-run/progress.ts';
 import { list } from '../../../../checkers/history/describe.ts';
 import { groupBy } from '../../../../checkers/history/operations.ts';
 import { isClientProgramError } from '../../../../histories/client-program-errors.ts';
+import { rejectionOf } from '../../../../histories/rejections.ts';
 import type { Unrecovered } from '../../../../histories/stuck-events.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import { errorOf } from './baseline.ts';
 import type { Attempt } from './check-clients.ts';
 import type { Liveness } from './liveness.ts';
 import type { Reading } from './work-meter.ts';
@@ -165,7 +167,9 @@ export class Outages {
 /** A lock that is held counts too. */
 function failuresAmong(attempts: readonly Attempt[]): Failures['failures'] {
   return attempts.flatMap(({ kind, node, error, completion }) =>
-    error === undefined && completion.error !== 'held' ? [] : { kind, node, error: error ?? 'held' },
+    error === undefined && rejectionOf(completion) !== 'contention'
+      ? []
+      : { kind, node, error: errorOf(completion) },
   );
 }
 

@@ -1,5 +1,4 @@
 import { groupBy } from '../../../../checkers/history/operations.ts';
-import { isMismatch } from '../../../../checkers/linearizable/register/encode.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Baseline } from './baseline.ts';
 import { type Attempt, isRejection, isSuccess } from './check-clients.ts';
@@ -26,7 +25,7 @@ export function doubtAbout(
   const alike = kinds.isUserWorkload ? since(began, kinds.keysOf(op).length > 0 ? own : ofKind) : late;
   if (mayBeRight && alike.every((attempt) => attempt.op === op || isSuccess(attempt)))
     return 'the workload did not generate such an operation again';
-  if (late.length > 0 && late.every(({ completion }) => isMismatch(completion.error)))
+  if (late.length > 0 && late.every(({ completion }) => kinds.isMismatch(op.f, completion)))
     return 'the latest attempts were all mismatches';
   if (isPinned || !isRejected || kinds.isReadOnly(kind) || !baseline.isNew(op)) return undefined;
   // A store that this check has filled has accepted new data before this operation, and none since.

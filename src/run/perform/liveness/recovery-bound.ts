@@ -1,6 +1,7 @@
-import { isAnswer, MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
+import { MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
 import { formatTime } from '../../../../checkers/history/describe.ts';
 import type { Op } from '../../../../histories/op.ts';
+import { isAnswer } from '../../../../histories/rejections.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Promised } from '../../../core/world/liveness.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
@@ -80,9 +81,9 @@ export class RecoveryBound implements Monitor {
     if (f === PROGRAM_OUTPUT && this.state.haveFaultsEnded) this.lines.add(node, value as string);
   }
 
-  onEvent({ process, type, error }: Op): void {
-    if (process !== 'nemesis' && this.state.phase !== 'healed' && this.state.world.health !== undefined)
-      this.meter.noteLoad(this.reading(), isAnswer(type, error));
+  onEvent(event: Op): void {
+    if (event.process !== 'nemesis' && this.state.phase !== 'healed' && this.state.world.health !== undefined)
+      this.meter.noteLoad(this.reading(), isAnswer(event));
   }
 
   reading(): Reading {

@@ -1,7 +1,7 @@
-import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import { historyOf } from '../../../../histories/builder.ts';
 import type { Op } from '../../../../histories/op.ts';
+import { isAnswer } from '../../../../histories/rejections.ts';
 import { UNRECOVERED, type Unrecovered } from '../../../../histories/stuck-events.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
 import { finalOperations } from '../../judging/evidence.ts';
@@ -42,12 +42,12 @@ export class RecoveryCheck implements Monitor {
   }
 
   onEvent(event: Op): 'stop' | undefined {
-    const { process, type, f, node = '', error } = event;
+    const { process, type, f, node = '' } = event;
     const { state, bound } = this.liveness;
     this.events.push(event);
     if (process === 'nemesis') return f === UNRECOVERED ? 'stop' : undefined;
     if (state.phase !== 'healed') return undefined;
-    this.hasServedSinceHealing ||= isAnswer(type, error);
+    this.hasServedSinceHealing ||= isAnswer(event);
     if (this.hasServedSinceHealing) return undefined;
     if (type === 'invoke') this.outage ??= { began: bound.reading(), failures: [] };
     if (type === 'invoke' || this.outage === undefined) return undefined;

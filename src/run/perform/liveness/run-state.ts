@@ -1,10 +1,10 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
-import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
 import { RESTART } from '../../../../histories/fault-events.ts';
 import { PROCEDURE_STEP } from '../../../../histories/maintenance-events.ts';
 import { MEMBER_LEFT, MEMBER_RETIRED, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
 import type { Op } from '../../../../histories/op.ts';
+import { isAnswer } from '../../../../histories/rejections.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { destroys, explains, findFaultDeclaration, type Symptom } from '../../../core/faults/kinds.ts';
@@ -233,7 +233,7 @@ export class RunState implements Monitor {
     if (state === undefined) return;
     const isRejected = type !== 'ok' && error !== 'timeout' && error !== 'no-connection';
     state.rejectedAfter = isRejected ? time - invocation.time : undefined;
-    if (!isAnswer(type, error)) return;
+    if (!isAnswer(event)) return;
     this.noteAnswer(state);
     this.lockSuspects?.clear(node);
     // If the client has chosen another node, its first target may have received nothing.

@@ -1,7 +1,7 @@
 import { watchCrashLoops, watchRepeatedCrashes } from '../../../../checkers/any-run/crashes.ts';
-import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import type { EarlyEnd } from '../../../../checkers/fail-fast.ts';
 import type { Op } from '../../../../histories/op.ts';
+import { isAnswer } from '../../../../histories/rejections.ts';
 import { STUCK, STUCK_CHANGE } from '../../../../histories/stuck-events.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
@@ -63,7 +63,7 @@ export class WindDown implements Monitor {
   }
 
   onEvent(event: Op): 'stop' | undefined {
-    const { process, type, f, error, index, time } = event;
+    const { process, type, f, index, time } = event;
     const { state } = this;
     if (this.failure === undefined && this.isFailure(event)) {
       this.failure = { checker: isStuckEvent(f) ? 'responsiveness' : 'crashes', event: index, time };
@@ -72,7 +72,7 @@ export class WindDown implements Monitor {
     }
     let isSilent = false;
     if (process !== 'nemesis') {
-      if (!state.haveFaultsEnded || isAnswer(type, error)) this.waitingSince = undefined;
+      if (!state.haveFaultsEnded || isAnswer(event)) this.waitingSince = undefined;
       else if (type === 'invoke') this.waitingSince ??= time;
       else isSilent = time - (this.waitingSince ?? time) >= GRACE;
     }

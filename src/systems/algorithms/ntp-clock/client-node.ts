@@ -52,7 +52,7 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
     if (f === 'elapsed') {
       this.stopwatches.start(request, value as number);
     } else if (this.panicked) {
-      context.reply(request, { type: 'fail', error: 'panic' });
+      context.reply(request, { type: 'fail', error: 'panic', rejection: 'decision' });
     } else {
       const reading = { time: clock.read(), error: this.errorBound(), life, steps: clock.steps };
       context.reply(request, { type: 'ok', value: reading });

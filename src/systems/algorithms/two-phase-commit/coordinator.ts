@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Completion } from '../../../core/world/client.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeContext, RequestId } from '../../../core/world/node-program.ts';
 import type { OutputCommit } from '../shared/output-commit.ts';
@@ -65,7 +66,7 @@ export class Coordinator {
       return;
     }
     if (vote === 'no') {
-      this.abort(txn, transaction, 'vote-no');
+      this.abort(txn, transaction, { error: 'vote-no', rejection: 'decision' });
       return;
     }
     transaction.yes.add(from);
@@ -96,7 +97,7 @@ export class Coordinator {
     const { voting, decision } = transaction;
     const timedOut = voting !== null && this.context.monotonic() - voting.since >= this.options.voteTimeout;
     // Until it has all votes, the coordinator may abort unilaterally (§7.4, timeout actions).
-    if (decision === null && timedOut) this.abort(txn, transaction, 'no-vote');
+    if (decision === null && timedOut) this.abort(txn, transaction, { error: 'no-vote' });
     else this.sendRequests(txn);
   }
 
@@ -128,11 +129,15 @@ export class Coordinator {
   }
 
   /** Aborts without a log record: under presumed abort, a later inquiry gets the same answer. */
-  private abort(txn: Work['txn'], { participants, voting }: Transaction, error: string): void {
+  private abort(
+    txn: Work['txn'],
+    { participants, voting }: Transaction,
+    reason: Pick<Completion, 'error' | 'rejection'>,
+  ): void {
     this.transactions.delete(txn);
     this.context.cancelTimer(timerOf(txn));
     for (const node of participants) this.output.send(node, { type: 'decision', txn, decision: 'abort' });
-    this.output.reply(voting!.request, { type: 'fail', error });
+    this.output.reply(voting!.request, { type: 'fail', ...reason });
   }
 }
 

@@ -99,7 +99,8 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
         const [from, to] = value as readonly [unknown, unknown];
         const current = await this.read(connection, register);
         // The response may come from a deposed leader, so do not report `mismatch`, which would assert that the value differed.
-        if (current.value !== from) return { type: 'fail', error: 'unconfirmed-mismatch' };
+        if (current.value !== from)
+          return { type: 'fail', error: 'unconfirmed-mismatch', rejection: 'condition' };
         attempt.changes = true;
         await this.publish(connection, register, to, {
           'Nats-Expected-Last-Subject-Sequence': String(current.sequence),

@@ -14,5 +14,5 @@ export function outcomeOf(error: unknown, table: readonly KnownError[], attempt:
   if (internal !== undefined)
     return { type: attempt.changes || attempt.tookEffect ? 'info' : 'fail', error: internal };
   const completion = failedBy(error, table, { reads: !attempt.changes, exactCodes: true });
-  return attempt.tookEffect ? { ...completion, type: 'info' } : completion;
+  return attempt.tookEffect ? { type: 'info', error: completion.error } : completion;
 }

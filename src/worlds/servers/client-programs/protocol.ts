@@ -1,5 +1,6 @@
 import { RESULT_OMITTED, VALUE_OMITTED } from '../../../../histories/client-program-errors.ts';
 import { parseExactly, stringifyExactly } from '../../../../histories/json/exact-json.ts';
+import { isRejectionKind, REJECTION_KINDS } from '../../../../histories/rejections.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
 import type { Completion } from '../../../core/world/client.ts';
@@ -18,7 +19,7 @@ export interface Response {
   readonly fields: Fields;
 }
 
-const FIELDS = ['id', 'type', 'value', 'error', 'node', 'session'];
+const FIELDS = ['id', 'type', 'value', 'error', 'rejection', 'node', 'session'];
 const MAX_NAME = 50;
 
 /** Common other names for `value` and `error`. */
@@ -67,16 +68,19 @@ export class Protocol {
       return 'that is invalid JSON; write each response as one line, and from one thread at a time';
     }
     // Many JSON libraries write an unset field as null or as an empty string.
-    const { id = null, type, value, error, node } = fields;
+    const { id = null, type, value, error, node, rejection } = fields;
     if (type === undefined) return 'without the field "type", which must be "ok", "fail" or "info"';
     if (type !== 'ok' && type !== 'fail' && type !== 'info')
       return 'whose "type" is not "ok", "fail" or "info"';
     if (id !== null && typeof id !== 'number') return 'whose "id" is not a number';
     if (node && !nodes.includes(node as string)) return `whose "node" is none of ${nodes.join(', ')}`;
+    if (rejection && (type !== 'fail' || !isRejectionKind(rejection)))
+      return `whose "rejection" is not ${REJECTION_KINDS}, or whose "type" is not "fail"`;
     const completion: Completion = {
       type,
       ...(type === 'ok' && value !== undefined && { value }),
       ...(error ? { error: typeof error === 'string' ? error : JSON.stringify(error) } : {}),
+      ...(isRejectionKind(rejection) && { rejection }),
       ...(node ? { node: node as string } : {}),
       ...((fields.session ?? '') !== '' && { session: tokenTextOf(line) }),
     };
