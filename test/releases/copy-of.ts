@@ -7,6 +7,8 @@ export const STORES = join(import.meta.dirname, 'stores');
 /** The releases whose stores are kept, oldest first. */
 export const RELEASES = readdirSync(STORES).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 
+export const LAST_RELEASE = RELEASES.at(-1)!;
+
 /** Creates a project with the stored files of a release and the current Momus. Returns its directory. */
 export function copyOf(release: string): string {
   const directory = projectWith(['pg', 'ioredis'], {});

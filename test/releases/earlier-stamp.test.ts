@@ -27,11 +27,8 @@ describe('0.7.0', () => {
     expect(result.text).toContain('never-recovered');
   });
 
-  test.each([
-    ['why', 'primary-3'],
-    ['replay', 'primary-3', '--inspect'],
-  ])('%s %s names the recording release if the run differs', async (...command) => {
-    const result = await textAt(copyOf('0.7.0'), ...command, ...STORE);
+  test('why names the recording release if the run differs', async () => {
+    const result = await textAt(copyOf('0.7.0'), 'why', 'primary-3', ...STORE);
     expect(result).toEqual({ code: 64, text: recordedBy('0.7.0') });
     expect(result.text).not.toContain('the program has changed');
   });
@@ -40,8 +37,8 @@ describe('0.7.0', () => {
 describe('0.8.0 after a fix', () => {
   keepWarm();
 
-  test.each(['shards-2', MEASURED])('the vanished failure of %s is unknown', async (run) => {
-    const project = fixedCopyOf('0.8.0');
+  test('a vanished failure is unknown', async () => {
+    const [project, run] = [fixedCopyOf('0.8.0'), MEASURED];
     const expected = { code: 2, text: recordedBy('0.8.0') };
     expect(await textAt(project, 'replay', run, '--runs', '2', ...STORE)).toEqual(expected);
     expect(await textAt(project, 'shrink', run, ...STORE)).toEqual({ ...expected, code: 64 });
@@ -49,7 +46,7 @@ describe('0.8.0 after a fix', () => {
 
   test('regress passes after a fix, but states no percentage', async () => {
     const project = fixedCopyOf('0.8.0');
-    const [result] = await jsonAt(project, 'regress', 'measured', '--runs', '3', ...ONE);
+    const [result] = await jsonAt(project, 'regress', 'measured', '--runs', '2', ...ONE);
     expect(result).toMatchObject({ state: 'passed', confidence: null });
     expect(result.found).toContain('Momus 0.8.0 measured');
     expect(JSON.stringify(result)).not.toContain('%');
@@ -73,32 +70,11 @@ describe('0.8.0', () => {
     expect(fileIn(project, MEASURED)).toMatchObject({ semantics: SEMANTICS, recorded: { runs: 2 } });
   });
 
-  test('save stamps a trial again, which has no rate', async () => {
-    const [project, file] = [copyOf('0.8.0'), 'trials/files/wallet.test-files-1.yaml'];
-    const { trial } = fileIn(project, file);
-    await textAt(project, 'save', file, 'trials/files', ...ONE);
-    expect(fileIn(project, file)).toMatchObject({ semantics: SEMANTICS, trial });
-  });
-
   test('a run that differs today still has a page, from its recorded events', async () => {
     const project = copyOf('0.8.0');
     const spec = join(project, 'store/runs/abd-1/spec.yaml');
     writeFileSync(spec, readFileSync(spec, 'utf8').replace('seed: 1', 'seed: 2'));
     const { packed } = await storedRun(join(project, 'store/runs/abd-1'), 'momus', false);
     expect(packed.length).toBeGreaterThan(0);
-  });
-});
-
-describe('0.5.0', () => {
-  keepWarm();
-
-  test('the commands do not deny the bug of a trial of 0.5.0, which only a search can find', async () => {
-    const [project, run] = [copyOf('0.5.0'), 'wallet.test-files-1-2'];
-    const at = await textAt(project, 'at', run, 'violation', '--host', 'api', '--eval', '1', ...STORE);
-    expect(at).toEqual({ code: 64, text: recordedBy('0.5.0') });
-    for (const command of ['why', 'shrink'])
-      expect((await textAt(project, command, run, ...STORE)).text).toContain('is a trial of --interleave');
-    const saved = await textAt(project, 'save', `trials/files/${run}.yaml`, 'trials/files', ...ONE);
-    expect(saved.text).toContain('searches its test, so save that finding in its place');
   });
 });

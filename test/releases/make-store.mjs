@@ -11,6 +11,7 @@ import {
   copyFileSync,
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -34,7 +35,7 @@ function run(name, ...args) {
     cwd: folder,
     encoding: 'utf8',
   });
-  if (![0, 1].includes(status)) throw new Error(`momus ${args.join(' ')}: exit code ${status}\n${stderr}`);
+  if (![0, 1, 2].includes(status)) throw new Error(`momus ${args.join(' ')}: exit code ${status}\n${stderr}`);
   if (name === undefined) return;
   mkdirSync(join(folder, 'json'), { recursive: true });
   writeFileSync(join(folder, 'json', `${name}.json`), stdout.replace(/node \S*main\.js/g, 'npx momus'));
@@ -96,7 +97,9 @@ if (execFileSync(process.execPath, [momus, 'campaign', '--help'], { encoding: 'u
   for (const name of ['small', 'written'])
     run(undefined, 'campaign', `${name}.campaign.yaml`, '--update-known', 'known.yaml', ...scratch);
   run(undefined, 'campaign', 'etcd', '--workload', 'register', '--seeds', '4', '--budget', '10m', ...scratch);
-  cpSync(join(folder, 'scratch/sites'), join(folder, 'store/sites'), { recursive: true });
+  // Since 0.10.0, the tables are part of `learned`.
+  const kept = existsSync(join(folder, 'scratch/learned')) ? 'learned' : 'sites';
+  cpSync(join(folder, 'scratch', kept), join(folder, 'store', kept), { recursive: true });
   rmSync(join(folder, 'scratch'), { recursive: true });
 }
 
@@ -222,6 +225,16 @@ if (existsSync(join(folder, 'shards.mjs'))) {
   // The general campaign has a store of its own, so that the index lists only its runs.
   const general = ['--param', 'bug=no-restore', '--seeds', '4', '--budget', '4m', '--store', 'general'];
   run('general', 'campaign', './shards.mjs', ...general, '--update-known', 'shards-known.yaml', '--json');
+
+  // The command `accept` came with 0.10.0, like the record of unaccepted failures in `learned`.
+  if (existsSync(join(folder, 'general/learned'))) {
+    const reason = ['--reason', 'move loses data', '--link', 'https://example.com/bugs/1'];
+    const night = ['--param', 'bug=no-restore', '--seeds', '4', '--budget', '4m', '--store', 'nights'];
+    run(undefined, 'campaign', './shards.mjs', ...night, '--no-report');
+    run(undefined, 'accept', ...reason, '--known', 'accepted.yaml', '--store', 'nights');
+    for (const name of readdirSync(join(folder, 'nights')))
+      if (name !== 'learned') rmSync(join(folder, 'nights', name), { recursive: true });
+  }
 }
 
 const runDirectories = ['store/runs', 'general/runs']
@@ -242,6 +255,10 @@ mkdirSync(cut);
 copyFileSync(join(folder, 'store/runs/abd-1/spec.yaml'), join(cut, 'spec.yaml'));
 const history = readFileSync(join(folder, 'store/runs/abd-1/history.jsonl'), 'utf8');
 writeFileSync(join(cut, 'history.jsonl'), history.slice(0, 2_000));
+
+// The pages of campaigns are written again from their records.
+for (const path of globSync(['*/latest-campaign.html', '*/campaigns/**/*.html'], { cwd: folder }))
+  rmSync(join(folder, path));
 
 // Of a page only the run that it holds is of interest; all else is the program that shows it.
 for (const directory of runDirectories) {

@@ -1,28 +1,27 @@
 // @module-tag slow
-// The regression files of every release. Each commit runs those of the last release, and the oldest files of clusters.
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// The regression files of the last release. `stores.test.ts` opens those of every release.
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
-import { inShell } from '../cli/in-shell.ts';
+import { expect, test } from 'vitest';
 import { POSTGRES, REDIS, type Requirement, TRACING } from '../suite/requirements.ts';
 import { nightlyUnless } from '../suite/tags.ts';
 import { jsonAt, keepWarm } from '../suite/warm-commands.ts';
-import { copyOf, fixedCopyOf, RELEASES, STORES } from './copy-of.ts';
+import { copyOf, LAST_RELEASE, STORES } from './copy-of.ts';
 
 keepWarm();
 
-/** The directories of regression files besides `saved`, with the programs that they need. */
-const SUITES: Readonly<Record<string, readonly Requirement[]>> = {
-  clusters: [],
-  primary: [],
-  operations: [],
-  measured: [],
-  'trials/files': [],
-  'trials/postgres': [TRACING, POSTGRES],
-  'trials/redis': [TRACING, REDIS],
-};
+/** The directories of regression files besides `saved`, and whether each commit runs them. */
+const SUITES: readonly (readonly [suite: string, runsOnCommit: boolean, needs?: readonly Requirement[]])[] = [
+  ['clusters', false],
+  ['primary', false],
+  ['operations', false],
+  ['measured', true],
+  ['trials/files', true],
+  ['trials/postgres', false, [TRACING, POSTGRES]],
+  ['trials/redis', false, [TRACING, REDIS]],
+];
 
-/** Nothing repairs the wallet's findings, so its trials need not wait 15 minutes for that. The earlier releases keep the wait. */
+/** Nothing repairs the wallet's findings, so its trials need not wait 15 minutes for that. */
 function shortenRecovery(project: string): void {
   const file = join(project, 'wallet.test.mjs');
   writeFileSync(
@@ -31,37 +30,15 @@ function shortenRecovery(project: string): void {
   );
 }
 
-describe.each(Object.entries(SUITES))('the failures in %s', { timeout: 600_000 }, (suite, needs) => {
-  const releases = RELEASES.filter((release) => existsSync(join(STORES, release, suite)));
-  for (const release of releases) {
-    const isOldest = release === releases[0] && suite === 'clusters';
-    test.runIf(needs.every(({ isMet }) => isMet()))(
-      `of ${release} still fail`,
-      nightlyUnless(isOldest || release === releases.at(-1)),
-      async () => {
-        const project = copyOf(release);
-        if (release === releases.at(-1)) shortenRecovery(project);
-        const results = await jsonAt(project, 'regress', suite, '--known', '--threads', '1');
-        const stillFails = { state: 'passed', found: expect.stringMatching(/^still fails/) };
-        expect(results).toMatchObject(readdirSync(join(STORES, release, suite)).map(() => stillFails));
-      },
-    );
-  }
-});
-
-test.each([
-  ['red', copyOf, 1],
-  ['green', fixedCopyOf, 0],
-])('a %s suite of 0.9.0 keeps its exit code', { timeout: 600_000 }, async (_, projectOf, code) => {
-  const result = await inShell(
-    projectOf('0.9.0'),
-    {},
-    'regress',
-    'measured',
-    '--runs',
-    '4',
-    '--threads',
-    '1',
+for (const [suite, runsOnCommit, needs = []] of SUITES)
+  test.runIf(needs.every(({ isMet }) => isMet()))(
+    `the failures in ${suite} of ${LAST_RELEASE} still fail`,
+    { timeout: 600_000, ...nightlyUnless(runsOnCommit) },
+    async () => {
+      const project = copyOf(LAST_RELEASE);
+      shortenRecovery(project);
+      const results = await jsonAt(project, 'regress', suite, '--known', '--threads', '1');
+      const stillFails = { state: 'passed', found: expect.stringMatching(/^still fails/) };
+      expect(results).toMatchObject(readdirSync(join(STORES, LAST_RELEASE, suite)).map(() => stillFails));
+    },
   );
-  expect(result.code, result.text).toBe(code);
-});

@@ -8,12 +8,11 @@ import { earlierReleaseOf, openRun } from '../../src/store/recorded-run.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { jsonAt, keepWarm } from '../suite/warm-commands.ts';
 import { canBuild, compile } from '../worlds/traced/behaviours/build.ts';
-import { copyOf, RELEASES, STORES } from './copy-of.ts';
+import { copyOf, LAST_RELEASE, STORES } from './copy-of.ts';
 
 // The test did not see this variable when it was recorded, so a replay must hide it.
 keepWarm({ LINES_LABEL: 'set' });
 
-const RELEASE = RELEASES.at(-1)!;
 const canTrace = (await whyNoVirtualTime()) === undefined && canBuild;
 
 describe.each([
@@ -30,11 +29,11 @@ describe.each([
   'traced.test-cluster-1',
   'traced.test-lines-1',
   'traced.test-lines-2',
-])(`the run %s of ${RELEASE}`, (id) => {
+])(`the run %s of ${LAST_RELEASE}`, (id) => {
   const isTraced = id.startsWith('traced.test-lines');
   test.runIf(canTrace || !isTraced)('replays with its verdict', async () => {
-    const stored = openRun(join(STORES, RELEASE, 'store/runs', id));
-    const project = copyOf(RELEASE);
+    const stored = openRun(join(STORES, LAST_RELEASE, 'store/runs', id));
+    const project = copyOf(LAST_RELEASE);
     if (isTraced)
       compile(join(project, 'append.c'), join(project, 'append'), [
         '-static',

@@ -1,7 +1,8 @@
 // @module-tag slow
 // @module-tag gate
+import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
@@ -100,6 +101,12 @@ describe.each(RELEASES)('what %s has stored', (release) => {
     const states = stdout.split('\n').map((line) => JSON.parse(line).state);
     expect(states).toEqual(readdirSync(join(from, 'saved')).map(() => 'passed'));
     expect(exitCode).toBe(0);
+  });
+
+  test('has regression files that all open', () => {
+    const files = globSync('{saved,clusters,primary,operations,measured,trials}/**/*.yaml', { cwd: from });
+    expect(files).not.toEqual([]);
+    for (const file of files) expect(readSpecFile(join(from, file)).data).toHaveProperty('system');
   });
 
   test('has its exported histories, which are that of the run', async () => {

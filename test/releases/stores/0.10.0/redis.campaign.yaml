@@ -1,0 +1,2 @@
+seeds: 1
+include: [{ system: ./wallet.test.mjs, workload: redis }]

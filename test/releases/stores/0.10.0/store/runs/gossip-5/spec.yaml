@@ -1,0 +1,40 @@
+# formatVersion: 1
+system: ./gossip.mjs
+bugs: []
+systemParameters:
+  repair: false
+workload: set
+workloadParameters:
+  reads: 0.1
+  latencies: false
+nemeses:
+  - name: membership
+    parameters:
+      kinds:
+        - replace
+      targets:
+        - one
+        - leader
+        - minority
+      removed:
+        - stopped
+      overlap: false
+      interval: 300ms
+      duration: 1s
+      spread: 1
+nodes: 3
+concurrency: 3
+rate: 30
+timeLimit: 2s
+recovery: 1s
+settle: 1s
+timeout: 5s
+seed: 5
+model:
+  network: fair-loss
+  nodes: crash-recovery
+  timing: asynchronous
+beyondModel: false
+failFast: false
+world: sim
+semantics: 12

@@ -1,0 +1,18 @@
+# formatVersion: 1
+system: ./wallet.test.mjs
+workload: postgres
+seed: 1
+timeLimit: 1h
+world: auto
+semantics: 12
+traced:
+  - postgres
+trial:
+  operation: 2
+  names:
+    - POST /purchases
+  kind: failed-call
+  order: A
+  at: "api → db: update items set value = ?"
+  call: 1
+  settle: 2s

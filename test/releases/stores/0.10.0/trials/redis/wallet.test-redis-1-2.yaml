@@ -1,0 +1,24 @@
+# formatVersion: 1
+# After an interruption, POST /purchases is neither done nor undone: api's call "SET items 1" to db
+# failed. Clients can see the difference.
+anomalies:
+  - half-done
+system: ./wallet.test.mjs
+workload: redis
+seed: 1
+timeLimit: 1h
+world: auto
+semantics: 12
+traced:
+  - redis
+trial:
+  operation: 2
+  names:
+    - POST /purchases
+  kind: failed-call
+  order: A
+  at: "api → db: SET items"
+  call: 1
+  settle: 2s
+recorded:
+  faults: []

@@ -1,0 +1,26 @@
+# formatVersion: 1
+# Running POST /purchases twice concurrently gives a result that no serial order gives. Clients can
+# see the difference.
+anomalies:
+  - race
+system: ./wallet.test.mjs
+workload: redis
+seed: 1
+timeLimit: 1h
+world: auto
+semantics: 12
+traced:
+  - redis
+trial:
+  operation: 2
+  with: 2
+  names:
+    - POST /purchases
+    - POST /purchases
+  kind: hold
+  order: AB
+  at: "api → db: GET items"
+  call: 1
+  settle: 2s
+recorded:
+  faults: []

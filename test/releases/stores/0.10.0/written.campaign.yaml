@@ -1,0 +1,2 @@
+systems: [./written.test.mjs]
+seeds: 1..3
