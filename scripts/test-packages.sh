@@ -23,7 +23,7 @@ common=(
   # Core files and the remote protocol.
   gdb
   # Clients in other languages.
-  /usr/bin/python3:python3 curl go:golang-go javac:default-jdk-headless /usr/share/java/jackson-databind.jar:libjackson2-databind-java
+  /usr/bin/python3:python3 curl go:golang-go rustc javac:default-jdk-headless /usr/share/java/jackson-databind.jar:libjackson2-databind-java
   $python/redis:python3-redis $python/pymongo:python3-pymongo
 )
 # ssh-hosts.sh

@@ -58,6 +58,7 @@ export const GCC = program('gcc');
 export const GDB = program('gdb');
 export const PYTHON = program('python3');
 export const GO = program('go', 'golang-go');
+export const RUST = program('rustc');
 export const PYTHON_TESTS = provided("CPython's tests (apt-get install libpython3.11-testsuite)", () =>
   succeeds('/usr/bin/python3', '-c', 'import test.test_epoll'),
 );
@@ -148,7 +149,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
   ],
   ...[program('/usr/share/zookeeper/bin/zkServer.sh', 'zookeeper'), program('/usr/bin/chromium', 'chromium')],
   ...['nats-server', 'docker-registry', 'zstd', 'curl'].map((name) => program(name)),
-  ...[GO, PYTHON_TESTS, program('javac', 'default-jdk-headless')],
+  ...[GO, RUST, PYTHON_TESTS, program('javac', 'default-jdk-headless')],
   program('aarch64-linux-gnu-as', 'binutils-aarch64-linux-gnu'),
   ...[CHECKOUT, TUN, SANDBOX, feature('needs-fuse', '/dev/fuse', () => existsSync('/dev/fuse'))],
   feature('needs-x64', 'an x86-64 CPU', () => process.arch === 'x64'),

@@ -36,6 +36,11 @@ export function framesOf(stack: string, message: string): readonly Frame[] {
   });
 }
 
+/** Whether a path or a file URL on a stack is that of Momus's own code. */
+export function isOwnCode(location: string): boolean {
+  return ownerOf(pathOf(location) ?? '') === 'momus';
+}
+
 /** Converts a location to a path, without the query that loaders append: `register.ts?namespace=1`. */
 function pathOf(location: string): string | undefined {
   const [path = ''] = location.split('?');

@@ -1,4 +1,4 @@
-import { type Frame, framesOf } from '../../../core/errors/stack-frames.ts';
+import { type Frame, framesOf, isOwnCode } from '../../../core/errors/stack-frames.ts';
 import { placeText } from '../../../core/text/place.ts';
 
 /** The number of stack frames to capture. Programs can have deep stacks. */
@@ -27,6 +27,11 @@ export function isNodeInternalCall(frames: readonly NodeJS.CallSite[]): boolean 
   const caller = fileOf(frames[0]);
   if (caller.startsWith('node:') && !RUNS_CALLBACKS.test(caller)) return true;
   return isService(frames);
+}
+
+/** Whether Momus itself made a call. */
+export function isCallOfMomus(frames: readonly NodeJS.CallSite[]): boolean {
+  return isOwnCode(fileOf(frames[0]));
 }
 
 /** Whether a call is made on behalf of `console`, the module loader or stack trace formatting. */

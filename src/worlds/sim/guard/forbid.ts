@@ -1,6 +1,13 @@
 import { NondeterminismError } from '../../../core/determinism/nondeterminism-error.ts';
 import { outside, THREAD } from '../../../core/determinism/thread-state.ts';
-import { entryPointOf, framesAbove, isNodeInternalCall, isService, placeAbove } from './caller.ts';
+import {
+  entryPointOf,
+  framesAbove,
+  isCallOfMomus,
+  isNodeInternalCall,
+  isService,
+  placeAbove,
+} from './caller.ts';
 import type { AnyFunction, Replacer } from './replace.ts';
 
 /** Options for forbidding a function in simulated programs. */
@@ -9,6 +16,8 @@ export interface Advice {
   readonly instead?: string;
   /** Whether to forbid the call even when Node.js makes it inside another API, such as `http.request`. The error then names that API. */
   readonly deep?: boolean;
+  /** Whether Momus's own code may make the call, as when it loads one of its resources in the middle of a run. */
+  readonly permitsMomus?: boolean;
   /** Returns true for the arguments with which the call is forbidden. By default, every call is forbidden. */
   readonly when?: (args: readonly unknown[]) => boolean;
 }
@@ -34,7 +43,7 @@ export function throwingWrapper(advice: Advice): Replacer {
  */
 export function forbidInSimulation(
   call: string,
-  { instead, deep = false }: Advice,
+  { instead, deep = false, permitsMomus = false }: Advice,
   callee: AnyFunction,
 ): void {
   const { watch } = THREAD;
@@ -43,6 +52,7 @@ export function forbidInSimulation(
   const error = outside(() => {
     const frames = framesAbove(callee);
     if (deep ? isService(frames) : isNodeInternalCall(frames)) return undefined;
+    if (permitsMomus && isCallOfMomus(frames)) return undefined;
     const { user, dependency } = placeAbove(callee);
     const location = user ?? dependency;
     const byDependency = user !== undefined && dependency !== undefined ? ` by ${dependency}` : '';

@@ -12,6 +12,7 @@ import { type Advice, forbidInSimulation, throwingWrapper } from './forbid.ts';
 import { replaceClass, replaceFunction } from './replace.ts';
 
 const DISK: Advice = { instead: 'context.disk' };
+const SYNCHRONOUS_DISK: Advice = { ...DISK, permitsMomus: true };
 const MESSAGE: Advice = { instead: 'context.send(), or context.request() in a client' };
 const SOCKET: Advice = { ...MESSAGE, deep: true };
 const NO_ALTERNATIVE: Advice = {};
@@ -32,7 +33,8 @@ const FORBIDDEN_FUNCTIONS: readonly (readonly [
   functions: Functions,
   advice: Advice,
 ])[] = [
-  ['fs', fs, isFunctionName, DISK],
+  ['fs', fs, (name) => isFunctionName(name) && name.endsWith('Sync'), SYNCHRONOUS_DISK],
+  ['fs', fs, (name) => isFunctionName(name) && !name.endsWith('Sync'), DISK],
   ['fs.promises', fs.promises, isFunctionName, DISK],
   ['net.Socket', net.Socket.prototype, ['connect'], SOCKET],
   ['net.Server', net.Server.prototype, ['listen'], SOCKET],
