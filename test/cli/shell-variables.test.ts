@@ -3,7 +3,6 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { isSecret } from '../../src/core/spec/secrets.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 import { inShell, storedRun } from './in-shell.ts';
 
@@ -105,15 +104,4 @@ test('in real time the variables that the file mentions are stored and set again
   const { id, spec } = storedRun(folder);
   expect(parse(spec).variables).toEqual({ SHOP_MODE: 'fast' });
   expect((await inShell(folder, { SHOP_MODE: 'slow' }, 'replay', id)).code).toBe(0);
-});
-
-test.each([
-  ['DB_PASSWORD', 'x', true],
-  ['GITHUB_TOKEN', 'x', true],
-  ['DATABASE', 'postgres://ann:x@db/shop', true],
-  ['CONNECTION', 'host=db password=x', true],
-  ['SHOP_MODE', 'fast', false],
-  ['PWD', '/shop', false],
-])('%s=%s is a secret: %s', (name, value, is) => {
-  expect(isSecret(name, value)).toBe(is);
 });

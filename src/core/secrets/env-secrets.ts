@@ -1,26 +1,15 @@
 import { createRequire } from 'node:module';
-import { isSecret } from '../spec/secrets.ts';
+import { isSecret } from './is-secret.ts';
 import { isDistinctive } from './patterns.ts';
 
 export type Variable = readonly [name: string, value: string];
 
-/** Names whose value is a secret even if it is an ordinary word. */
-const CREDENTIAL_NAME =
-  /(pass(word|wd|phrase)?|pwd?|secret|token|(api|secret|access|private)_?key|salt|pepper)$/i;
-
-/** Names of settings that only concern a secret, such as `SESSION_COOKIE_NAME`. */
-const SETTING_NAME =
-  /_(name|header|prefix|driver|provider|type|algorithm|host|domain|path|file|dir|ttl|table|bucket|queue|email)$/i;
-
 const URL_PARTS = /^[a-z][\w+.:-]*:\/\/(?:([^/\s:@]*)(?::([^/\s]*))?@)?([^/?]*)/i;
 
-/**
- * Returns the secrets in the text of an environment file. Such a file holds a service's whole configuration, so addresses and
- * ordinary words do not count merely because of their names: redacting `SESSION_STORE=database` would garble reports.
- */
+/** Returns the secrets in the text of an environment file. */
 export function secretsIn(text: string): Variable[] {
   const variables = variablesIn(text);
-  const secrets = new Set(variables.filter(isConfidential));
+  const secrets = new Set(variables.filter(([name, value]) => isSecret(name, value)));
   const publicWords = new Set(
     variables.flatMap((variable) => {
       const [name, value] = variable;
@@ -54,25 +43,4 @@ function variablesIn(text: string): Variable[] {
     [name, value],
     [name, expanded(value)],
   ]);
-}
-
-function isConfidential([name, value]: Variable): boolean {
-  if (value === '') return false;
-  if (isSecret('', value) || CREDENTIAL_NAME.test(name)) return true;
-  if (URL_PARTS.test(value)) {
-    const target = value.replace(URL_PARTS, '');
-    return (
-      /(key|token|secret|sig|signature|code)=/i.test(target) ||
-      (/hook/i.test(name) && target.length > 20) ||
-      (/^(http|ws)/.test(value) && target.split(/[/?&=]/).some((part) => looksRandom(part, 12)))
-    );
-  }
-  if (SETTING_NAME.test(name)) return false;
-  return isSecret(name, value) ? isDistinctive(value) : looksRandom(value, 20) && !/_id$/i.test(name);
-}
-
-/** Whether a text is long, and mixes digits with letters or keeps changing its case. */
-function looksRandom(text: string, minLength: number): boolean {
-  const changes = text.match(/\d(?=[a-zA-Z])|[a-z](?=[A-Z\d])|[A-Z](?=\d)|\d{3}/g) ?? [];
-  return text.length >= minLength && /^\w[\w+/=.-]*$/.test(text) && changes.length >= 3;
 }

@@ -2,23 +2,14 @@
 // environment variable that supplies it to a replay. Stored and printed specs have a placeholder instead of the value.
 
 import { basename } from 'node:path';
+import { isPasswordName, isSecret, upperSnakeCase } from '../secrets/is-secret.ts';
 import { isDistinctive } from '../secrets/patterns.ts';
 import type { Parameters } from '../world/parameters.ts';
 import type { PlainParameters } from './plain-parameters.ts';
-import { isSecret, NOT_STORED } from './secrets.ts';
+import { NOT_STORED } from './secrets.ts';
 
 const PREFIX = 'MOMUS_SECRET_';
 const PLACEHOLDERS = /<secret:(\w+)>/g;
-
-/** Names whose value is a secret even if it is an ordinary word. Names are matched in upper snake case. */
-const PASSWORD =
-  /(PASS(WORD|WD|PHRASE)|PWD|SECRET|(^|_|REQUIRE|ROOT|DB)(PASS|PW)|MASTERAUTH|(API|ACCESS|SECRET|PRIVATE)_?KEY)S?(_?\d+)?$/;
-/** Names that ordinary settings have too, such as `key=x` or `token=fencing`. */
-const CREDENTIAL =
-  /(TOKEN|CREDENTIALS?|(^|_)(KEY|AUTH|AUTHORIZATION|COOKIE|DSN|SALT|LICENSE))$|(^|_)(SECRET|PASSWORD)_(VALUE|HASH|BASE)|KEY_(ID|BASE)$/;
-/** A user of Redis or Valkey with a password, as in `user=app on >secret`. */
-const ACL_RULE = /^\w*USER (.* )?>\S/;
-const SWITCH = /^(on|off|yes|no|true|false|none|[01])?$/i;
 
 type Variables = Readonly<Record<string, string | null>>;
 
@@ -32,8 +23,11 @@ interface WithParameters {
   readonly variables?: Variables | undefined;
 }
 
-/** Returns the new value of a parameter, or of an entry of `settings`. */
-type MapText = (value: string, variable: string) => string;
+/** A parameter, or an entry of `settings`, with the variable that would supply it. */
+type Text = readonly [value: string, variable: string, name: string];
+
+/** Returns the new value of a text. */
+type MapText = (...text: Text) => string;
 
 /** The parameters that may be secrets: texts that differ from their defaults. A default is part of the code. */
 export function givenTexts(declared: Parameters, values: Readonly<Record<string, unknown>>): PlainParameters {
@@ -46,16 +40,10 @@ export function givenTexts(declared: Parameters, values: Readonly<Record<string,
 
 /** Returns the variables that mark the secrets among these parameters. */
 export function secretMarks(texts: WithParameters): Variables {
-  const secrets = textsOf(texts).filter(([value, variable]) => {
-    const name = variable.slice(PREFIX.length);
-    if (isSecret('', value) || value === placeholderOf(variable)) return true;
-    if (SWITCH.test(value) || value.startsWith('<secret:')) return false;
-    return (
-      PASSWORD.test(name) ||
-      ACL_RULE.test(`${name} ${value}`) ||
-      (CREDENTIAL.test(name) && isDistinctive(value) && !/^\.{0,2}\/\S*\.\w+$/.test(value))
-    );
-  });
+  const secrets = textsOf(texts).filter(
+    ([value, variable, name]) =>
+      value === placeholderOf(variable) || (!value.startsWith('<secret:') && isSecret(name, value)),
+  );
   return Object.fromEntries(secrets.map(([, variable]) => [variable, NOT_STORED]));
 }
 
@@ -92,7 +80,7 @@ export function withoutSecrets<Spec extends WithParameters>(spec: Spec): Spec {
     return secrets.reduce((text, name) => {
       const secret = suppliedValue(name, spec) ?? '';
       const isCertain =
-        isDistinctive(secret) || (secret === text && PASSWORD.test(name) && !SWITCH.test(secret));
+        isDistinctive(secret) || (secret === text && isPasswordName(name) && isSecret(name, secret));
       return isCertain ? text.replaceAll(secret, placeholderOf(name)) : text;
     }, value);
   });
@@ -135,11 +123,11 @@ function suppliedValue(name: string, { variables }: WithParameters): string | un
   return typeof given === 'string' && given !== NOT_STORED ? given : process.env[name];
 }
 
-function textsOf(spec: WithParameters): (readonly [value: string, variable: string])[] {
-  const texts: (readonly [string, string])[] = [];
-  mapTexts(spec, (value, variable) => {
-    texts.push([value, variable]);
-    return value;
+function textsOf(spec: WithParameters): Text[] {
+  const texts: Text[] = [];
+  mapTexts(spec, (...text) => {
+    texts.push(text);
+    return text[0];
   });
   return texts;
 }
@@ -163,14 +151,15 @@ function mapTexts<Spec extends WithParameters>(spec: Spec, map: MapText): Spec {
 
 function mapParameters(parameters: PlainParameters, scope: string, map: MapText): PlainParameters {
   const mapText = (name: string, value: string): string => {
-    if (name !== 'settings' || !/^[\w.:/ -]+=/.test(value)) return map(value, variableFor(scope + name));
+    if (name !== 'settings' || !/^[\w.:/ -]+=/.test(value))
+      return map(value, variableFor(scope + name), name);
     return value
       .split(';')
       .map((entry) =>
         entry.replace(
           /^([^=]+)=(.*)/,
           (_, key: string, text: string) =>
-            `${key}=${map(text, variableFor(`${scope}settings.${key.trim()}`))}`,
+            `${key}=${map(text, variableFor(`${scope}settings.${key.trim()}`), key.trim())}`,
         ),
       )
       .join(';');
@@ -183,7 +172,6 @@ function mapParameters(parameters: PlainParameters, scope: string, map: MapText)
   );
 }
 
-/** Stored specs contain these names, so they must not change. */
 function variableFor(name: string): string {
-  return PREFIX + name.replace(/(?<=[a-z])(?=[A-Z])|\W+/g, '_').toUpperCase();
+  return PREFIX + upperSnakeCase(name);
 }

@@ -1,7 +1,7 @@
 // A stored spec is stamped with the semantics version of the release that recorded it. The stamp selects no behaviour.
 
 /** The stamp of new runs. Raise it with the first change to what a seed does after a release, and add that release to `RELEASES`. */
-export const SEMANTICS = 12;
+export const SEMANTICS = 13;
 
 /** The stamp of the runs and regression files that have none. */
 export const FIRST_SEMANTICS = 1;
@@ -15,6 +15,7 @@ const RELEASES: Readonly<Record<number, string>> = {
   9: '0.7.0',
   10: '0.8.0',
   11: '0.9.0',
+  12: '0.10.0',
 };
 
 /**

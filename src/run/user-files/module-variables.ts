@@ -3,7 +3,8 @@
 
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isSecret, NOT_STORED } from '../../core/spec/secrets.ts';
+import { isSecret } from '../../core/secrets/is-secret.ts';
+import { NOT_STORED } from '../../core/spec/secrets.ts';
 import type { UsedVariables } from '../../core/spec/test-spec.ts';
 import type { Deployed } from '../../core/world/deploy.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';

@@ -1,7 +1,8 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { isEnvFile, secretsInFile } from '../../../core/secrets/env-files.ts';
+import { isSecret } from '../../../core/secrets/is-secret.ts';
 import { type Secrets, withSecrets } from '../../../core/secrets/redactor.ts';
-import { isSecret, NOT_STORED } from '../../../core/spec/secrets.ts';
+import { NOT_STORED } from '../../../core/spec/secrets.ts';
 import type { RunInputs } from '../../servers/run-inputs.ts';
 
 /** The secrets that this worker process has read for its current request. */

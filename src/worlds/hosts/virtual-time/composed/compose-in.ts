@@ -5,7 +5,8 @@ import { TESTER } from '../../../../core/function-test/run/tester.ts';
 import type { Backend } from '../../../../core/function-test/tools/backend.ts';
 import type { ComposeOptions } from '../../../../core/function-test/tools/test-tools.ts';
 import { envFilesUnder } from '../../../../core/secrets/env-files.ts';
-import { isSecret, NOT_STORED } from '../../../../core/spec/secrets.ts';
+import { isPasswordName } from '../../../../core/secrets/is-secret.ts';
+import { NOT_STORED } from '../../../../core/spec/secrets.ts';
 import type { UsedImages, UsedVariables } from '../../../../core/spec/test-spec.ts';
 import { fromFolder } from '../../../../core/text/place.ts';
 import { runnableTemplates, type TestCommand } from '../../../../core/world/test-commands.ts';
@@ -97,7 +98,7 @@ async function stackOf(
       Object.entries(usedVariables)
         .filter(
           ([name, value]) =>
-            !Object.hasOwn(options.env ?? {}, name) && (value !== null || !isSecret(name, '')),
+            !Object.hasOwn(options.env ?? {}, name) && (value !== null || !isPasswordName(name)),
         )
         .map(([name, value]) => [name, value && recordRead(name, value)]),
     ),
