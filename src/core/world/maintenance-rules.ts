@@ -19,10 +19,6 @@ export interface MaintenanceRules {
   readonly withPeers?: readonly string[];
 }
 
-/** The error for a module that sets `permitsRollback` outside `upgrade`. */
-export const MISPLACED_ROLLBACK =
-  'the field "permitsRollback" has moved to upgrade.permitsRollback; return upgrade: { permitsRollback: true } from deploy';
-
 type Fields = Readonly<Record<string, unknown>>;
 
 const UPGRADE_TYPES: Record<keyof UpgradeRules, string> = {
@@ -46,9 +42,8 @@ const PROCEDURE_TYPES: Fields = {
 
 /** Describes the first mistake in a deployment's declarations for maintenance. */
 export function problemWithMaintenance(deployment: Fields): string | undefined {
-  const { permitsRollback, toleratesWipes = false, caughtUp, upgrade = {} } = deployment;
+  const { toleratesWipes = false, caughtUp, upgrade = {} } = deployment;
   const roles = Object.keys(deployment.roles ?? {});
-  if (permitsRollback !== undefined) return MISPLACED_ROLLBACK;
   if (typeof upgrade !== 'object' || upgrade === null || Array.isArray(upgrade))
     return 'upgrade must be an object, such as { leadersLast: true }';
   const mistake = problemWithTypes(upgrade as Fields, UPGRADE_TYPES);

@@ -39,7 +39,7 @@ export function totalSizeOf(roles: Roles): { default: number; min: number; max: 
   return { default: total('min'), min: total('min'), max: total('max') };
 }
 
-/** Whether a deployment declares roles, as opposed to having a private field named `roles`. */
+/** Whether a deployment declares roles, of which one serves the clients. */
 export function declaresRoles(deployment: { readonly roles?: unknown }): boolean {
   return Object.values(deployment.roles ?? {}).some((role) => role?.clients === true);
 }

@@ -2,10 +2,16 @@ import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { problemWithAssertions } from '../../core/world/log-assertion.ts';
 import { problemWithMaintenance } from '../../core/world/maintenance-rules.ts';
-import { declaresRoles, problemWithRoles } from '../../core/world/roles.ts';
+import { problemWithRoles } from '../../core/world/roles.ts';
 import { problemWithStopRules } from '../../core/world/stop-rules.ts';
 import type { Deployment } from '../../core/world/system.ts';
-import { warnOnce } from './server-fields.ts';
+import {
+  ACTOR_DEPLOYMENT,
+  type Fields,
+  MESSAGE_DEPLOYMENT,
+  SERVER_DEPLOYMENT,
+  unknownFields,
+} from './module-fields.ts';
 
 /** Calls a user's `deploy` and validates the result. Throws a `UsageError` prefixed with `where` if either step fails. */
 export function checkedDeploy(deploy: () => unknown, where: string): Deployment {
@@ -19,37 +25,9 @@ export function checkedDeploy(deploy: () => unknown, where: string): Deployment 
       cause: error,
     });
   }
-  const fields = (deployment ?? {}) as Readonly<Record<string, unknown>>;
-  if (fields.nodes !== undefined && fields.roles !== undefined && !declaresRoles(fields)) {
-    warnOnce(
-      `${where}: ignored: "roles" beside "nodes"; remove "nodes" or, if it is your own field, name it "_roles"`,
-    );
-    deployment = withoutField(deployment as Deployment, 'roles');
-  }
-  const procedures = Object.values(fields.procedures ?? {});
-  if (procedures.length > 0 && !procedures.some((one) => one?.run ?? one?.about)) {
-    warnOnce(
-      `${where}: ignored: "procedures", since no entry has "about" and "run"; if it is your own field, name it "_procedures"`,
-    );
-    deployment = withoutField(deployment as Deployment, 'procedures');
-  }
   const problem = problemWith(deployment);
   if (problem !== undefined) throw new UsageError(`${where}: ${problem}`);
   return deployment as Deployment;
-}
-
-/** Hides the field from Momus. The deployment's own methods still see it. */
-function withoutField(deployment: Deployment, field: string): Deployment {
-  return new Proxy(
-    { ...deployment },
-    {
-      has: (_, name) => name in deployment,
-      get(_, name) {
-        const value = name === field ? undefined : Reflect.get(deployment, name);
-        return typeof value === 'function' ? value.bind(deployment) : value;
-      },
-    },
-  );
 }
 
 function problemWith(deployment: unknown): string | undefined {
@@ -68,6 +46,7 @@ function problemWith(deployment: unknown): string | undefined {
     return 'deploy returns a class as its program; write program: (context) => new MyProgram(context)';
   if (isServers && !('greetings' in fields))
     return (
+      unknownField(fields, SERVER_DEPLOYMENT) ??
       problemWithAssertions(fields.assertions) ??
       problemWithStopRules(fields) ??
       problemWithLatency(fields.linkLatency) ??
@@ -75,9 +54,13 @@ function problemWith(deployment: unknown): string | undefined {
       problemWithMaintenance(fields) ??
       ((fields.nodes ?? fields.roles) ? undefined : 'the result of deploy needs "nodes" or "roles"')
     );
-  return declaresRoles(fields)
-    ? 'roles are supported only for servers, not for actors or programs that use stdin and stdout'
-    : undefined;
+  if (fields.roles !== undefined)
+    return 'roles are supported only for servers, not for actors or programs that use stdin and stdout';
+  return unknownField(fields, isServers ? MESSAGE_DEPLOYMENT : ACTOR_DEPLOYMENT);
+}
+
+function unknownField(deployment: object, fields: Fields): string | undefined {
+  return unknownFields('deploy()', deployment, fields)[0]?.message;
 }
 
 /** The minimum catches values in milliseconds. */

@@ -9,6 +9,7 @@ import { GUARANTEES } from '../../core/world/guarantee.ts';
 import { LIVENESS } from '../../core/world/liveness.ts';
 import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../core/world/system-model.ts';
 import { WORLD_KINDS } from '../../core/world/world.ts';
+import { SYSTEM, unknownFields } from './module-fields.ts';
 
 const stringList = z.array(z.string('expected a string'), 'expected a list of strings');
 const time = z.number('expected a time in ns').nonnegative('expected a time in ns');
@@ -46,10 +47,7 @@ const bug = z.object(
   'expected { about, workload, nemeses }',
 );
 
-/** Fields that are only documentation. */
-const DOCUMENTATION_FIELDS = ['lecture', 'how', 'sources', 'tries'];
-
-/** Schemas of the fields that Momus depends on. A system may have others. */
+/** Schemas of the fields that Momus depends on. */
 const SHAPE = {
   name: z.string('expected a string').min(1, 'expected a string'),
   about: z.string('expected a string'),
@@ -105,7 +103,8 @@ export function validateSystem(system: unknown, registry: Registry, locate: Loca
         const missing = valueAt(system, path) === undefined ? ' is missing' : '';
         return `${locate(wordsOf(system, path))}: ${['system', ...path].join('.')}${missing}: ${message}`;
       });
-  lines.push(...misspellingErrors(system, locate));
+  for (const { path, message } of unknownFields('system', system, SYSTEM))
+    lines.push(`${locate(path.filter((name) => !/^\d+$/.test(name)))}: ${message}`);
   if (lines.length > 0) throw new UsageError(lines);
 }
 
@@ -142,16 +141,6 @@ function unknownWorkloadErrors(
 
 function withSuggestions(typed: string, validNames: readonly string[]): string {
   return `"${typed}"${didYouMean(typed, validNames)}; choose from ${validNames.join(', ')}`;
-}
-
-/** Errors for unknown properties that look like misspellings of known ones. */
-function misspellingErrors(system: unknown, locate: Locate): string[] {
-  if (typeof system !== 'object' || system === null) return [];
-  const validNames = [...Object.keys(SHAPE), ...DOCUMENTATION_FIELDS];
-  return Object.keys(system).flatMap((name) => {
-    const suggestion = validNames.includes(name) || name.length < 4 ? '' : didYouMean(name, validNames);
-    return suggestion === '' ? [] : `${locate([name])}: a system has no "${name}"${suggestion}`;
-  });
 }
 
 /** The words to search for to locate a path in the source. A list index is replaced by the item's text. */

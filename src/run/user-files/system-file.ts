@@ -1,15 +1,18 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { FAULT_KINDS, findFaultDeclaration } from '../../core/faults/kinds.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { deploy } from '../../core/world/deploy.ts';
-import { MISPLACED_ROLLBACK } from '../../core/world/maintenance-rules.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { type AnyParameterValues, readParameters } from '../../core/world/parameters.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { Roles } from '../../core/world/roles.ts';
+import { sampleProcesses } from '../../core/world/sample-processes.ts';
 import { SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
-import type { DeployOptions, SimDeployment, System } from '../../core/world/system.ts';
+import type { DeployOptions, FailurePattern, SimDeployment, System } from '../../core/world/system.ts';
+import { nodesIn, topologyOf } from '../../core/world/topology.ts';
 import { worldsFor } from '../worlds/table.ts';
 import { checkedDeploy } from './checked-deploy.ts';
-import { unknownServerFields, warnOnce, weaknessMistakes } from './server-fields.ts';
+import { type Fields, PROCESSES, UPSTREAM_BUGS, unknownFields, WEAKNESSES } from './module-fields.ts';
 
 /** A user-defined system: a `System` whose descriptive fields are optional. */
 export type UserSystem = Omit<System, 'lecture' | 'how' | 'sources' | 'bugs' | 'parameters' | 'deploy'> &
@@ -34,7 +37,6 @@ const DEFAULTS = {
 
 /** Fills in defaults for a user system's optional fields. `where` is the prefix for errors from its `deploy`. */
 export function withSystemDefaults(system: UserSystem, where = system.name): System {
-  if ('permitsRollback' in system) throw new UsageError(`${where}: ${MISPLACED_ROLLBACK}`);
   const definedFields = Object.fromEntries(Object.entries(system).filter(([, value]) => value !== undefined));
   const withDefaults = { ...DEFAULTS, ...(definedFields as unknown as UserSystem) };
   const safeDeploy = (options: DeployOptions) => checkedDeploy(() => system.deploy(options), where);
@@ -44,10 +46,11 @@ export function withSystemDefaults(system: UserSystem, where = system.name): Sys
     { ...withDefaults, deploy: safeDeploy },
     { workload, bugs: new Set(), parameters },
   );
-  const unknown =
-    defaultDeployment.kind === 'servers' ? unknownServerFields(system, defaultDeployment.deployment) : [];
-  for (const problem of unknown) warnOnce(`${where}: ignored: ${problem}`);
-  const [mistake] = weaknessMistakes(withDefaults.weaknesses?.(parameters) ?? []);
+  const [mistake] = [
+    ...(defaultDeployment.kind === 'programs' ? [] : processMistakes(defaultDeployment.deployment)),
+    ...patternMistakes('weaknesses()', withDefaults.weaknesses?.(parameters), WEAKNESSES),
+    ...patternMistakes('upstreamBugs()', withDefaults.upstreamBugs?.(parameters), UPSTREAM_BUGS),
+  ];
   if (mistake !== undefined) throw new UsageError(`${where}: ${mistake}`);
   // Add a `version` parameter if any program is looked up by name, because it could then come from another installation.
   const hasVersions =
@@ -61,4 +64,27 @@ export function withSystemDefaults(system: UserSystem, where = system.name): Sys
     parameters: { ...withDefaults.parameters, ...version },
     deploy: safeDeploy,
   };
+}
+
+function processMistakes(deployment: Pick<ProcessDeployment, 'processes' | 'roles'>): string[] {
+  const nodes = deployment.roles ? nodesIn(topologyOf(deployment.roles, 0)) : ['n1'];
+  return nodes
+    .flatMap((node) => unknownFields('processes()', sampleProcesses(deployment, node, nodes), PROCESSES))
+    .map(({ message }) => message);
+}
+
+/** A pattern with an unknown field would excuse too much, and a pattern with an unknown fault would never match. */
+function patternMistakes(
+  what: string,
+  patterns: readonly FailurePattern[] | undefined,
+  fields: Fields,
+): string[] {
+  const faults = FAULT_KINDS.flatMap((kind) => findFaultDeclaration(kind)?.finding?.[1] ?? []);
+  return [
+    ...unknownFields(what, patterns, fields).map(({ message }) => message),
+    ...(patterns ?? [])
+      .flatMap(({ after = [], without = [] }) => [after, without].flat())
+      .filter((name) => !faults.includes(name) && !name.endsWith(' (maintenance)'))
+      .map((name) => `${what} names the unknown fault "${name}"${didYouMean(name, faults)}`),
+  ];
 }

@@ -10,6 +10,7 @@ import { own } from '../../core/world/own.ts';
 import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import type { TestSelection } from './declared-tests.ts';
+import { PARTS, unknownFields } from './module-fields.ts';
 import { exportedBy, isPath, type ModulePaths } from './user-module.ts';
 
 /** The settings that determine which user files a test needs, and how they are loaded. */
@@ -111,25 +112,25 @@ function withWorkload(system: System, path: string, like: string): System {
 
 async function workloadIn(path: string): Promise<UserWorkload> {
   const workload = await exportedBy(path, 'workload');
-  requireFunctions(path, 'workload', workload, ['generator', 'checkers']);
+  validatePart(path, 'workload', workload, ['generator', 'checkers']);
   return workload as UserWorkload;
 }
 
 async function nemesisIn(path: string): Promise<Nemesis> {
   const nemesis = await exportedBy(path, 'nemesis');
-  requireFunctions(path, 'nemesis', nemesis, ['generator', 'permits', 'uses']);
+  validatePart(path, 'nemesis', nemesis, ['generator', 'permits', 'uses']);
   return { ...(nemesis as Nemesis), name: path };
 }
 
 async function checkerIn(path: string): Promise<() => Checker> {
   const checker = await exportedBy(path, 'checker');
-  requireFunctions(path, 'checker', checker, ['check']);
+  validatePart(path, 'checker', checker, ['check']);
   return () => checker as Checker;
 }
 
-function requireFunctions(
+function validatePart(
   path: string,
-  exportName: string,
+  exportName: keyof typeof PARTS,
   exported: unknown,
   functions: readonly string[],
 ): void {
@@ -139,4 +140,6 @@ function requireFunctions(
     throw new UsageError(
       `${path}: ${exportName} has no function "${missing}"; it needs ${functions.join(', ')}`,
     );
+  const [unknown] = unknownFields(exportName, exported, PARTS[exportName]);
+  if (unknown !== undefined) throw new UsageError(`${path}: ${unknown.message}`);
 }

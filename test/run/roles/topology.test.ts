@@ -55,20 +55,6 @@ test.each([
   expect(problemWithRoles({ roles: { db: { nodes: 3, clients: true, ...change } } })).toContain(message);
 });
 
-test('a module with equal nodes may have a private field named roles', () => {
-  const module = {
-    nodes: { default: 2, min: 2, max: 2 },
-    roles: ['primary', 'backup'],
-    processes() {
-      return this.roles;
-    },
-    ready() {},
-    newClient() {},
-  };
-  const deployment = checkedDeploy(() => module, 'own.mjs') as unknown as typeof module;
-  expect([deployment.roles, deployment.processes()]).toEqual([undefined, ['primary', 'backup']]);
-});
-
 test('further nodes go to the groups that can grow', async () => {
   expect(nodesOf(await resolved({ nodes: 7 })).join(' ')).toBe(
     'monitor1 store1-1 store1-2 store1-3 store2-1 store2-2 gateway1',
