@@ -74,7 +74,7 @@ function checkLogs(
   const context = { history, findings, partitions };
   reportPollOrder(context, operations);
   reportSendOrder(context, operations);
-  reportTornTransactions(context, operations);
+  counts.unseen += reportTornTransactions(context, operations);
   if (consumerGroup) reportGroupPositions(context, operations);
   reportCycles(history, findings, logs, isolatedWrites);
   const vacuous: string[] = [];

@@ -6,24 +6,33 @@ import type { LogOperation, Message, Partition } from './partitions.ts';
 import { nameOf } from './wording.ts';
 
 /**
- * *lost-write* in an indeterminate transaction. A poll of one of its messages proves that it has committed, so its other messages
- * must be in their logs too.
+ * *lost-write* in a transaction whose messages have no acknowledged offsets. A poll of one of its messages proves that it has
+ * committed, so its other messages must be in their logs too. Returns the number of such messages of indeterminate transactions
+ * that nobody has polled.
  */
 export function reportTornTransactions(
   { history, findings, partitions }: Context,
   operations: readonly LogOperation[],
-): void {
+): number {
   const pollOf = ({ partition, value }: Message) => partitions.get(partition)!.polled.get(identity(value));
   const isUnique = ({ partition, value }: Message) =>
     partitions.get(partition)!.sends.get(identity(value))!.length === 1;
+  let unseen = 0;
   for (const { op, sends } of operations) {
-    if (op.f !== 'txn' || op.outcome === 'ok' || op.outcome === 'fail') continue;
-    const polls = sends.filter(isUnique).flatMap((message) => pollOf(message) ?? []);
-    const [proof] = polls.sort((a, b) => a.op.end - b.op.end);
+    if (op.f !== 'txn' || op.outcome === 'fail') continue;
+    const polls = sends.map((message) => (isUnique(message) ? pollOf(message) : undefined));
+    const [proof] = polls.flatMap((poll) => poll ?? []).sort((a, b) => a.op.end - b.op.end);
     if (proof === undefined) continue;
-    for (const lost of sends.filter((message) => pollOf(message) === undefined)) {
+    /** For each log, the offset of the transaction's next message that has a known offset. */
+    const nextOffsets = new Map<string, number>();
+    for (const [i, lost] of [...sends.entries()].reverse()) {
+      const offset = polls[i]?.offset ?? lost.offset;
+      if (offset !== undefined) nextOffsets.set(lost.partition, offset);
+      // `reportLostWrites` covers acknowledged offsets.
+      if (pollOf(lost) !== undefined || (op.outcome === 'ok' && offset !== undefined)) continue;
+      if (op.outcome !== 'ok') unseen++;
       const partition = partitions.get(lost.partition)!;
-      if (!isPassedOver(lost, proof, partition)) continue;
+      if (!isPassedOver(lost, nextOffsets.get(lost.partition), proof, partition)) continue;
       const { name, highest } = partition;
       const explain = () =>
         phrase`${nameOf(history, op)} has committed, because ${nameOf(history, proof.op)} received its message ${formatValue(proof.value)}
@@ -32,11 +41,21 @@ export function reportTornTransactions(
       findings.add('lost-write', [op.event, proof.op.event, highest!.op.event], explain, name);
     }
   }
+  return unseen;
 }
 
-/** Without an offset, a message still precedes every send that began after its transaction was visible. */
-function isPassedOver({ offset }: Message, proof: Message, { highest, sends }: Partition): boolean {
+/**
+ * Without an offset, a message still precedes the later messages of its transaction in the same log, and every send that began after
+ * its transaction was visible.
+ */
+function isPassedOver(
+  { offset }: Message,
+  nextOffset: number | undefined,
+  proof: Message,
+  { highest, sends }: Partition,
+): boolean {
   if (highest === undefined) return false;
   if (offset !== undefined) return offset < highest.offset!;
+  if (nextOffset !== undefined && nextOffset <= highest.offset!) return true;
   return sends.get(identity(highest.value))?.every(({ op }) => op.begin > proof.op.end) ?? false;
 }

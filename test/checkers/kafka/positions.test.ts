@@ -39,6 +39,16 @@ test('a transaction of which one message is polled has committed, so its other m
   expect(blame([unknown(both), first, later, poll(2, 'b', [0, 2], [1, 3])])).toEqual([]);
 });
 
+test('a message precedes the later messages of its transaction in the same log', () => {
+  const both = txn(0, ['send', 'a', [0, 1]], ['send', 'a', [1, 2]]);
+  const withoutOffsets = txn(0, ['send', 'a', [null, 1]], ['send', 'a', [null, 2]]);
+  for (const sent of [unknown(both), withoutOffsets])
+    expect(blame([sent, poll(2, 'a', [1, 2])])).toEqual(['lost-write: 0 txn, 2 poll']);
+  // The second message may still come, so its loss could go unnoticed.
+  const verdict = check(kafka(), historyWith(unknown(both), poll(2, 'a', [0, 1])));
+  expect(verdict).toMatchObject({ valid: true, counts: { unseen: 1 }, vacuous: [expect.any(String)] });
+});
+
 test('an indeterminate poll does not show that a message is in its log', () => {
   const perhaps = txn(1, ['poll', { a: [[0, 10]] }]);
   expect(blameWithResults([...SENDS, perhaps, poll(2, 'a', [1, 11], [2, 12])])).toEqual([
