@@ -75,6 +75,10 @@ export const CHECK = {
   '--concurrent-processes':
     'allow concurrent calls by one process, by treating each call as a separate process',
   ...STRICT,
+  '--accept <name=reason>': {
+    help: 'accept a blind spot or a group of them, so that the history passes; may be repeated',
+    repeated: true,
+  },
   '--report [file.html]': 'write an HTML report (default: beside the history)',
   '--json': ONE_LINE,
 } as const;

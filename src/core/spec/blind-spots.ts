@@ -322,13 +322,15 @@ export function rejectingVerdicts(spots: readonly BlindSpot[], strictness: Stric
   return [{ ...rejection, valid: 'unknown', anomalies: [], counts: {}, vacuous: [] }];
 }
 
+/** Marks the blind spots that a test accepts. */
+export function withAcceptedSpots(verdicts: readonly Verdict[], accept?: Accept): readonly Verdict[] {
+  if (accept === undefined) return verdicts;
+  return verdicts.map((verdict) => withAccepted(verdict, accept, namesIn(verdicts)));
+}
+
 /** Marks the blind spots that a test accepts, and adds the `rejectingVerdicts`. Unreached goals are left to `acrossRuns`. */
 export function withStrictVerdict(original: readonly Verdict[], strictness: Strictness): readonly Verdict[] {
-  const { accept } = strictness;
-  const verdicts =
-    accept === undefined
-      ? original
-      : original.map((verdict) => withAccepted(verdict, accept, namesIn(original)));
+  const verdicts = withAcceptedSpots(original, strictness.accept);
   const isPass = verdicts.every(({ valid }) => valid === true);
   return isPass ? [...verdicts, ...rejectingVerdicts(runBlindSpots(verdicts), strictness)] : verdicts;
 }

@@ -2,16 +2,15 @@ import { DEFAULT_BUDGET } from '../../../../checkers/checker.ts';
 import { HISTORY_FORMATS } from '../../../../histories/format.ts';
 import { printable } from '../../../../histories/text/printable.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { blindSpotsOf, rejectingVerdicts } from '../../../core/spec/blind-spots.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { formatJudgement } from '../../../report/judgement.ts';
-import { summarizeFindings } from '../../../report/record/judged.ts';
 import { EXIT, exitCode } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
 import { readCount } from '../../flags/read-count.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { BlindSpotJudge } from './blind-spot-judge.ts';
 import type { CheckTask } from './check-task.ts';
 import { copyOfStream } from './copy-of-stream.ts';
 import { historiesIn } from './histories-in.ts';
@@ -22,6 +21,7 @@ import { storedRunOf } from './stored-run.ts';
 export async function check(path: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
   const format = flags.format === undefined ? undefined : choose(flags.format, HISTORY_FORMATS, '--format');
   const steps = flags.steps === undefined ? DEFAULT_BUDGET.steps : readCount(flags.steps, '--steps');
+  const judge = new BlindSpotJudge(flags);
   const stream = await copyOfStream(path);
   const files = stream === undefined ? historiesIn(path) : [path];
   if (files.length > 1 && typeof flags.report === 'string')
@@ -33,7 +33,7 @@ export async function check(path: string, flags: CheckFlags, terminal: Terminal)
     for (const file of files) {
       if (codes.length > 0 && !flags.json) terminal.out('');
       const task = { file, path: stream?.path ?? file, format, flags, budget: { ...DEFAULT_BUDGET, steps } };
-      codes.push(await checkFile(task, terminal));
+      codes.push(await checkFile(task, (judged) => judge.add(judged, file === files.at(-1)), terminal));
     }
   } finally {
     stream?.remove();
@@ -41,7 +41,11 @@ export async function check(path: string, flags: CheckFlags, terminal: Terminal)
   return [EXIT.invalid, EXIT.unknown].find((worst) => codes.includes(worst)) ?? EXIT.valid;
 }
 
-async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Promise<number> {
+async function checkFile(
+  task: Omit<CheckTask, 'from'>,
+  withRejections: (file: JudgedFile) => JudgedFile,
+  terminal: Terminal,
+): Promise<number> {
   const { file, flags } = task;
   const writePage =
     flags.report === undefined ? async () => {} : (await import('./check-page.ts')).checkPage(task, terminal);
@@ -50,8 +54,7 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
     run === undefined
       ? await judgeFile(task)
       : await (await import('./judge-stored-run.ts')).judgeStoredRun(run, task.budget);
-  // A stored run was judged with the settings of its test.
-  const judged = run === undefined || flags.strict ? withRejections(lenient, flags.strict) : lenient;
+  const judged = withRejections(lenient);
   if (judged.state === 'unread') {
     if (flags.json) terminal.out(jsonOutput({ file, valid: 'unknown', verdicts: [], reason: judged.reason }));
     else terminal.err(terminal.paintErr.yellow(`? unknown: ${judged.reason}`));
@@ -68,14 +71,4 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
   }
   await writePage(judged);
   return exitCode(result.valid);
-}
-
-/** Makes a pass with an intolerable blind spot `unknown`. */
-function withRejections(file: JudgedFile, strict: boolean | undefined): JudgedFile {
-  if (file.state === 'unread' || file.judged.valid !== true) return file;
-  const rejections = rejectingVerdicts(blindSpotsOf(file.verdicts), { strict });
-  if (rejections.length === 0) return file;
-  const { findings, crashes, output, injected } = file.judged;
-  const verdicts = [...file.verdicts, ...rejections];
-  return { ...file, verdicts, judged: summarizeFindings(verdicts, findings, { crashes, output, injected }) };
 }
