@@ -4,11 +4,12 @@ import { formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { guessResults, MAX_RESULTS } from './guess-results.ts';
 import type { AnyModel, Model, ModelOperation } from './model.ts';
+import { StepError, stepOf } from './step.ts';
 
 /**
  * A user-defined model, as in Porcupine; only `init` and `step` are required. States may be any data,
- * including Maps and Sets. `step` must not mutate the state: it returns a new state, or undefined if the
- * result is impossible. For an indeterminate operation, `step` is tried with results that similar operations
+ * including Maps and Sets. `step` must not mutate the state: it returns a new state. If the result is impossible, it
+ * returns undefined or fails an assertion. For an indeterminate operation, `step` is tried with results that similar operations
  * returned, and then with results that are guessed from the state.
  */
 export type OwnModel<S> = Pick<Model<S>, 'init' | 'step'> & Partial<Model<S>>;
@@ -34,10 +35,10 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
     operation: ModelOperation,
     source: Pick<Model<S>, 'step'> = model,
   ): S | undefined => {
-    const after = source.step(state, operation);
+    const after = stepOf(source, state, operation);
     assertValidStepResult(state, after, operation);
     if (cachedHash(state) !== serialize(state))
-      throw new TypeError(
+      throw new StepError(
         `step changed the state that it was given at ${operation.f}; it must return a new one`,
       );
     return after;
@@ -86,13 +87,13 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
  */
 function assertValidStepResult(before: unknown, after: unknown, { f, argument }: ModelOperation): void {
   if (kindOf(after) === '[object Promise]')
-    throw new TypeError('step must not be async: it returned a Promise');
+    throw new StepError('step must not be async: it returned a Promise');
   if ((after !== null && after !== false) || before === null || typeof before === 'boolean') return;
   const isCollection = ['[object Set]', '[object Map]', '[object Array]'].includes(kindOf(before));
   // These can be real states: a register may be deleted, or set to `false`.
   const mayBeState = !/^(read|get)$/.test(f) && (after === null || [argument].flat().includes(false));
   if (isCollection || !mayBeState)
-    throw new TypeError(`step returned ${after} at ${f}; to reject a result it must return undefined`);
+    throw new StepError(`step returned ${after} at ${f}; to reject a result it must return undefined`);
 }
 
 /** Collects the distinct results of successful operations, by function. */

@@ -3,6 +3,7 @@ import { NEMESIS, OK } from '../../histories/op.ts';
 import type { Verdict } from '../checker.ts';
 import { identity } from '../history/identity.ts';
 import type { Model, ModelOperation } from './model.ts';
+import { stepOf } from './step.ts';
 
 type OwnSteps = Pick<Model<unknown>, 'init' | 'step'>;
 
@@ -94,7 +95,7 @@ function isEmpty(state: unknown): state is null | false {
 /** Returns nothing if `step` throws, as it may for a result of an unexpected shape. */
 function attempt(model: OwnSteps, state: unknown, operation: ModelOperation): unknown[] {
   try {
-    return [model.step(state, operation)];
+    return [stepOf(model, state, operation)];
   } catch {
     return [];
   }

@@ -1,5 +1,6 @@
 import { identity } from '../../history/identity.ts';
 import type { AnyModel, ModelOperation } from '../model.ts';
+import { stepOf } from '../step.ts';
 import { type Automaton, IMPOSSIBLE } from './problem.ts';
 import { roughSize } from './size.ts';
 
@@ -44,7 +45,7 @@ export class StateTable implements Automaton {
     const row = this.rows[state]!;
     const cached = row instanceof Int32Array ? row[operation]! : (row.get(operation) ?? UNKNOWN);
     if (cached !== UNKNOWN) return cached;
-    const after = this.model.step(this.states[state], this.operations[operation]!);
+    const after = stepOf(this.model, this.states[state], this.operations[operation]!);
     const id = after === undefined ? IMPOSSIBLE : this.id(after);
     if (row instanceof Int32Array) row[operation] = id;
     else row.set(operation, id);

@@ -1,3 +1,4 @@
+import { CHECKING, THREAD } from '../../../core/determinism/thread-state.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
 import { isAssertion, messageOf } from '../../../core/function-test/tools/errors.ts';
@@ -19,6 +20,8 @@ export function observeProcesses(
       // Ignore assertions in a killed process or `host.run` function, because they fail only as a result of the kill.
       if (!process.alive || !isAssertion(error) || process.watchHostCrash?.()?.()) return;
       if (isIgnored(process) || (trialProgress.isSuspended && process.kernel.name === TESTER)) return;
+      // A model rejects most of the orders that its checker tries, and may do so with an assertion.
+      if (THREAD.signs[CHECKING] === 1) return;
       // The error has no `stack` property yet, so pass a copy that includes the stack.
       ledger.raise(
         { name: 'AssertionError', message: messageOf(error), stack },
