@@ -5,13 +5,15 @@ import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { splitSafetyAndLiveness } from './shared/guarantees.ts';
+import { readShare } from './shared/read-share.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
   logs: {
     type: 'probability',
     default: 0.01,
-    about: "share of operations that read a node's log, in case the node crashes later",
+    about:
+      "share of operations that read a node's log, in case the node crashes later; it falls after 1,000 messages",
   },
 } as const satisfies Parameters;
 
@@ -29,7 +31,7 @@ export const broadcast: Workload = {
     const { logs } = parameters as ParameterValues<typeof PARAMETERS>;
     let sent = 0;
     return operations(({ random }) =>
-      random.chance(logs) ? { f: 'log', value: null } : { f: 'broadcast', value: ++sent },
+      random.chance(readShare(logs, sent)) ? { f: 'log', value: null } : { f: 'broadcast', value: ++sent },
     );
   },
   finale: (options) => readEverywhere(options, [{ f: 'log', value: null }]),

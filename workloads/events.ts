@@ -3,11 +3,16 @@ import { clockCondition } from '../checkers/clock-condition/clock-condition.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
+import { readShare } from './shared/read-share.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
   sends: { type: 'probability', default: 0.5, about: 'share of the events that send a message' },
-  logs: { type: 'probability', default: 0.01, about: 'share of the operations that read a log' },
+  logs: {
+    type: 'probability',
+    default: 0.01,
+    about: 'share of the operations that read a log; it falls after 1,000 operations',
+  },
 } as const satisfies Parameters;
 
 /**
@@ -23,9 +28,10 @@ export const events: Workload = {
   parameters: PARAMETERS,
   generator({ nodes, parameters }) {
     const { sends, logs } = parameters as ParameterValues<typeof PARAMETERS>;
+    let count = 0;
     return operations(({ random }) => {
       const node = random.pick(nodes);
-      if (random.chance(logs)) return { f: 'log', value: null, node };
+      if (random.chance(readShare(logs, count++))) return { f: 'log', value: null, node };
       const others = nodes.filter((other) => other !== node);
       if (others.length > 0 && random.chance(sends)) return { f: 'send', value: random.pick(others), node };
       return { f: 'local', value: null, node };

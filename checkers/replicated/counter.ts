@@ -8,6 +8,7 @@ import { isSumOfSome } from '../structures/sums.ts';
 import { includes, total } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
 import type { Observation } from './observations.ts';
+import { replicaStates } from './replica-states.ts';
 
 /**
  * Checks a replicated counter. Operations: `increment` and `decrement` (value: the amount) and `read`. A
@@ -21,7 +22,14 @@ export function replicatedCounter(): Checker {
       // Report only one wrong sum: the one with the fewest updates, which is the easiest to verify.
       const size = new Map(object.observations.map((observation) => [observation, total(observation.seen)]));
       const observations = object.observations.slice().sort((a, b) => size.get(a)! - size.get(b)!);
-      observations.some((observation) => isWrong(object, observation));
+      const counterOf = replicaStates(
+        object.updates,
+        () => ({ sum: 0 }),
+        (counter, { op }, sign) => {
+          counter.sum += sign * deltaOf(object.history, op);
+        },
+      );
+      observations.some((observation) => isWrong(object, observation, counterOf(observation).sum));
     },
   );
 }
@@ -32,12 +40,15 @@ function deltaOf(history: History, { f, argument, begin }: Operation): number {
 }
 
 /** Checks the sum in one observation. Reports it and returns true if it is wrong. */
-function isWrong({ history, findings, key, updates, maybe }: Case, observation: Observation): boolean {
+function isWrong(
+  { history, findings, key, updates, maybe }: Case,
+  observation: Observation,
+  sum: number,
+): boolean {
   if (typeof observation.state !== 'number')
     throw malformed(history, observation.op.event, 'an object with a number as state');
   const { state, seen } = observation;
-  const delivered = updates.filter((update) => includes(seen, update));
-  const sum = delivered.reduce((up, { op }) => up + deltaOf(history, op), 0);
+  if (state === sum) return false;
   const unsure = maybe(observation).map((op) => deltaOf(history, op));
   if (isSumOfSome(unsure, state - sum) !== false) return false;
   const explain = () => {
@@ -49,6 +60,7 @@ function isWrong({ history, findings, key, updates, maybe }: Case, observation: 
     return phrase`${describeOp(history, observation.op.event)} should have returned ${sum}, because its replica had applied ${applied}.${some}`;
   };
   // List the updates only if there are few enough to add up by hand.
+  const delivered = updates.filter((update) => includes(seen, update));
   const few = delivered.length <= 4 ? delivered.map(({ op }) => op.event) : [];
   findings.add('wrong-sum', [...few, observation.op.event], explain, key);
   return true;

@@ -1,3 +1,4 @@
+import { firstIndex } from '../../src/core/binary-search.ts';
 import type { VersionVector } from '../structures/version-vector.ts';
 import type { Update } from './observations.ts';
 
@@ -15,7 +16,11 @@ export class Knowledge {
   private readonly origins = new Map<string, number>();
   private readonly originOf: Int32Array;
   private readonly countOf: Int32Array;
+  /** The position of each update in its line. */
+  private readonly positionOf: Int32Array;
   private readonly saw: readonly Counts[];
+  /** The positions in each line whose update is not in the causal context of the next update. */
+  private readonly breaks: readonly (readonly number[])[];
 
   constructor(updates: readonly Update[]) {
     this.updates = updates;
@@ -28,6 +33,11 @@ export class Knowledge {
     for (let u = 0; u < updates.length; u++) lines[this.originOf[u]!]!.push(u);
     for (const line of lines) line.sort((a, b) => this.countOf[a]! - this.countOf[b]!);
     this.lines = lines;
+    this.positionOf = new Int32Array(updates.length);
+    for (const line of lines) for (const [i, u] of line.entries()) this.positionOf[u] = i;
+    this.breaks = lines.map((line) =>
+      line.slice(1).flatMap((next, i) => (this.knew(next, line[i]!) ? [] : i)),
+    );
   }
 
   counts(vector: VersionVector): Counts {
@@ -46,14 +56,6 @@ export class Knowledge {
     return later !== earlier && this.includes(this.saw[later]!, earlier);
   }
 
-  /** For each origin, the sequence number of its first update that has `u` in its context, or infinity. */
-  firstKnowers(u: number): readonly number[] {
-    return this.lines.map((line) => {
-      const first = line.find((other) => this.knew(other, u));
-      return first === undefined ? Number.POSITIVE_INFINITY : this.countOf[first]!;
-    });
-  }
-
   /** The causal context of `u`: the updates that its replica had delivered. */
   sawOf(u: number): Counts {
     return this.saw[u]!;
@@ -64,14 +66,12 @@ export class Knowledge {
    * is covered if that next update is also in `counts`, is not `except`, and has the update in its causal context.
    */
   *latest(counts: Counts, except: number): IterableIterator<number> {
-    for (const line of this.lines) {
-      let next: number | undefined;
-      for (let i = line.length - 1; i >= 0; i--) {
-        const u = line[i]!;
-        if (u === except || !this.includes(counts, u)) continue;
-        if (next === undefined || line[i + 1] !== next || !this.knew(next, u)) yield u;
-        next = u;
-      }
+    for (const [o, line] of this.lines.entries()) {
+      const end = firstIndex(0, line.length, (i) => !this.includes(counts, line[i]!));
+      const positions = new Set([end - 1, ...this.breaks[o]!]);
+      if (this.originOf[except] === o) positions.add(this.positionOf[except]! - 1);
+      for (const i of [...positions].sort((a, b) => b - a))
+        if (i >= 0 && i < end && line[i] !== except) yield line[i]!;
     }
   }
 }

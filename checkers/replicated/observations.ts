@@ -1,4 +1,5 @@
 import type { History } from '../../histories/history.ts';
+import { firstIndex } from '../../src/core/binary-search.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import {
@@ -89,6 +90,19 @@ export function isInCausalContext(later: Update, earlier: Update): boolean {
   return later !== earlier && includes(later.saw, earlier);
 }
 
+/** The updates of each origin, in the order in which it made them. */
+export function byOrigin(updates: readonly Update[]): ReadonlyMap<string, readonly Update[]> {
+  return groupBy(
+    updates.toSorted((a, b) => a.number - b.number),
+    ({ origin }) => origin,
+  );
+}
+
+/** The number of updates of one origin, in order, up to a sequence number. */
+export function countUpTo(line: readonly Update[], number: number): number {
+  return firstIndex(0, line.length, (i) => line[i]!.number > number);
+}
+
 /** Determines which indeterminate updates an observation may include. */
 export class IndeterminateUpdates {
   private readonly unsure: readonly Operation[];
@@ -97,7 +111,7 @@ export class IndeterminateUpdates {
   /** `all` must hold the updates of all objects, because they share one version vector. */
   constructor(all: readonly Update[], unsure: readonly Operation[]) {
     this.unsure = unsure;
-    this.acknowledgedByOrigin = groupBy(all, ({ origin }) => origin);
+    this.acknowledgedByOrigin = byOrigin(all);
   }
 
   /**
@@ -108,9 +122,8 @@ export class IndeterminateUpdates {
     if (this.unsure.length === 0) return [];
     const originsWithGaps = new Set<string>();
     for (const [origin, count] of Object.entries(seen)) {
-      const acknowledged = (this.acknowledgedByOrigin.get(origin) ?? []).filter(
-        ({ number }) => number <= count,
-      ).length;
+      const line = this.acknowledgedByOrigin.get(origin) ?? [];
+      const acknowledged = countUpTo(line, count);
       if (acknowledged < count) originsWithGaps.add(origin);
     }
     return this.unsure.filter(

@@ -2,7 +2,9 @@ import type { Checker } from '../checker.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { phrase } from '../history/phrase.ts';
+import { includes } from '../structures/version-vector.ts';
 import { judgeArbitration, type Win } from './arbitration.ts';
+import { firstKnowers } from './first-knowers.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { type Counts, Knowledge } from './knowledge.ts';
 import type { Observation } from './observations.ts';
@@ -26,7 +28,7 @@ export function replicatedRegister(): Checker {
 function judge(object: Case): void {
   const knowledge = new Knowledge(object.updates);
   const writes = new Map(object.updates.map(({ op }, u) => [identity(op.argument), u]));
-  const knowers = new Map<number, readonly number[]>();
+  const knowersOf = firstKnowers(object.updates);
   const wins: Win[] = [];
   for (const observation of object.observations) {
     const counts = knowledge.counts(observation.seen);
@@ -35,9 +37,7 @@ function judge(object: Case): void {
       reportUnwritten(object, observation, knowledge, counts);
       continue;
     }
-    let first = knowers.get(write);
-    if (first === undefined) knowers.set(write, (first = knowledge.firstKnowers(write)));
-    if (first.some((count, origin) => count <= counts[origin]!))
+    if (knowersOf(object.updates[write]!).some((later) => includes(observation.seen, later)))
       reportReplaced(object, observation, knowledge, counts, write);
     else wins.push({ observation, counts, write });
   }

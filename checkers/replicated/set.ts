@@ -4,28 +4,26 @@ import { identity } from '../history/identity.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { includes } from '../structures/version-vector.ts';
+import { firstKnowers } from './first-knowers.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { elementsOf, isInCausalContext, type Observation, type Update } from './observations.ts';
+import { survivors } from './replica-states.ts';
 
 /** Describes which elements a data type's updates add and remove. */
 interface Effect {
-  /** The elements that an update adds. */
-  adds(op: Operation): readonly unknown[];
-  /** Whether the update removes this element. It affects only the adds in its causal context. */
-  clears(op: Operation, element: unknown): boolean;
+  /** The function that adds its argument. */
+  readonly adds: string;
+  /** Whether an update removes the elements of its scope. It affects only the adds in its causal context. */
+  clears(op: Operation): boolean;
+  /** The scope of an element, or of an update with this argument. */
+  scopeOf(value: unknown): unknown;
 }
 
 /** `add` and `remove` of an element (value). */
-const SET: Effect = {
-  adds: ({ f, argument }) => (f === 'add' ? [argument] : []),
-  clears: ({ f, argument }, element) => f === 'remove' && identity(argument) === identity(element),
-};
+const SET: Effect = { adds: 'add', clears: ({ f }) => f === 'remove', scopeOf: identity };
 
 /** `put` (value: unique) replaces the values in its causal context, and `delete` removes them. */
-const REGISTER: Effect = {
-  adds: ({ f, argument }) => (f === 'put' ? [argument] : []),
-  clears: () => true,
-};
+const REGISTER: Effect = { adds: 'put', clears: () => true, scopeOf: () => null };
 
 /**
  * Checks an add-wins set (the observed-remove set of Shapiro et al. 2011). Operations: `add` and `remove`
@@ -56,44 +54,44 @@ export function replicatedMap(): Checker {
   );
 }
 
-function judge(object: Case, effect: Effect): void {
-  const { history, updates, unsure } = object;
-  const added = updates.flatMap((update) => effect.adds(update.op).map((element) => ({ element, update })));
-  const elements = new Map(
-    [...groupBy(added, ({ element }) => identity(element))].map(([id, all]) => {
-      const element = all[0]!.element;
-      const clearing = updates.filter(({ op }) => effect.clears(op, element));
-      const adds = all.map(({ update: add }) => ({
-        add,
-        knowing: clearing.filter((update) => isInCausalContext(update, add)),
-      }));
-      return [id, { element, adds, clearing }] as const;
-    }),
+function judge(object: Case, { adds, clears, scopeOf }: Effect): void {
+  const { history, updates } = object;
+  const additions = updates.filter(({ op }) => op.f === adds);
+  const additionsOf = groupBy(additions, ({ op }) => identity(op.argument));
+  const clearingIn = groupBy(
+    updates.filter(({ op }) => clears(op)),
+    ({ op }) => scopeOf(op.argument),
   );
-  const touchesUnsure = (op: Operation, element: unknown) => ({
-    add: effect.adds(op).some((each) => identity(each) === identity(element)),
-    clear: effect.clears(op, element),
-  });
+  const knowersIn = new Map([...clearingIn].map(([scope, clearing]) => [scope, firstKnowers(clearing)]));
+  const survivorsOf = survivors(
+    updates,
+    new Map(additions.map((add) => [add, knowersIn.get(scopeOf(add.op.argument))?.(add) ?? []])),
+  );
   for (const observation of object.observations) {
-    const shown = new Set(elementsOf(history, observation).map(identity));
+    const shown = new Map(elementsOf(history, observation).map((element) => [identity(element), element]));
     if (shown.size < elementsOf(history, observation).length) reportDuplicated(object, observation);
-    const maybe = unsure.length === 0 ? [] : object.maybe(observation);
-    const may = (element: unknown, what: 'add' | 'clear') =>
-      maybe.some((op) => touchesUnsure(op, element)[what]);
-    const delivered = (update: Update) => includes(observation.seen, update);
-    for (const [id, { element, adds, clearing }] of elements) {
-      const live = adds.findLast(({ add, knowing }) => delivered(add) && !knowing.some(delivered));
-      const isShown = shown.delete(id);
-      if (live !== undefined && !isShown && !may(element, 'clear'))
-        reportLost(object, observation, element, live.add, clearing.filter(delivered));
-      if (live === undefined && isShown && !may(element, 'add')) {
-        const visible = adds.map(({ add }) => add).filter(delivered);
-        reportUnexpected(object, observation, element, visible, clearing.filter(delivered));
+    const live = new Set(
+      survivorsOf(observation)
+        .values()
+        .map(({ op }) => identity(op.argument)),
+    );
+    const delivered = (all: readonly Update[] = []) =>
+      all.filter((update) => includes(observation.seen, update));
+    const clearing = (element: unknown) => delivered(clearingIn.get(scopeOf(element)));
+    const wrong = live.symmetricDifference(shown);
+    const maybe = wrong.size === 0 ? [] : object.maybe(observation);
+    for (const id of wrong) {
+      if (shown.has(id)) {
+        if (maybe.some(({ f, argument }) => f === adds && identity(argument) === id)) continue;
+        const element = shown.get(id);
+        reportUnexpected(object, observation, element, delivered(additionsOf.get(id)), clearing(element));
+      } else {
+        const add = additionsOf.get(id)!.findLast((update) => survivorsOf(observation).has(update))!;
+        const element = add.op.argument;
+        if (maybe.some((op) => clears(op) && scopeOf(op.argument) === scopeOf(element))) continue;
+        reportLost(object, observation, element, add, clearing(element));
       }
     }
-    for (const element of elementsOf(history, observation))
-      if (shown.has(identity(element)) && !may(element, 'add'))
-        reportUnexpected(object, observation, element, [], []);
   }
 }
 

@@ -7,6 +7,7 @@ import { includes } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { judgeOrder, type ListLevel } from './list-order.ts';
 import { elementsOf, type Observation, type Update } from './observations.ts';
+import { survivors } from './replica-states.ts';
 
 /**
  * Checks a replicated text. Operations: `insert` (value: `{ element, at }`, with unique elements), `delete`
@@ -25,9 +26,16 @@ export function replicatedText({ level = 'strong' }: { readonly level?: ListLeve
       ? 'a replicated text: nothing lost or invented, and one order of all elements ever inserted'
       : 'a replicated text: nothing lost or invented, and elements seen together have the same order',
     (object) => {
-      const elements = elementHistories(object);
+      const inserts = object.updates.filter(({ op }) => op.f === 'insert');
+      const deletes = groupBy(
+        object.updates.filter(({ op }) => op.f === 'delete'),
+        ({ op }) => identity(elementOf(op.result)),
+      );
+      const deletesOf = (insert: Update) => deletes.get(identity(elementOf(insert.op.argument))) ?? [];
+      const edits = { inserts: groupBy(inserts, ({ op }) => identity(elementOf(op.argument))), deletesOf };
+      const survivorsOf = survivors(object.updates, new Map(inserts.map((one) => [one, deletesOf(one)])));
       for (const observation of object.observations) {
-        judgeContent(object, elements, observation);
+        judgeContent(object, edits, observation, survivorsOf(observation));
         judgePlace(object, observation);
       }
       judgeOrder(object, level);
@@ -35,27 +43,14 @@ export function replicatedText({ level = 'strong' }: { readonly level?: ListLeve
   );
 }
 
-/** An element with its insert and its deletes. */
-interface ElementHistory {
-  readonly insert: Update;
-  readonly element: unknown;
-  readonly deletes: readonly Update[];
+/** The inserts by the identity of their elements, and their deletes. */
+interface Edits {
+  readonly inserts: ReadonlyMap<unknown, readonly Update[]>;
+  deletesOf(insert: Update): readonly Update[];
 }
 
-function elementHistories({ updates }: Case): ElementHistory[] {
-  const deletes = groupBy(
-    updates.filter(({ op }) => op.f === 'delete'),
-    ({ op }) => identity(elementOf(op.result)),
-  );
-  return updates
-    .filter(({ op }) => op.f === 'insert')
-    .map((insert) => {
-      const element = elementOf(insert.op.argument);
-      return { insert, element, deletes: deletes.get(identity(element)) ?? [] };
-    });
-}
-
-function judgeContent(object: Case, elements: readonly ElementHistory[], observation: Observation): void {
+/** `live` are the inserts whose elements the observation must show. */
+function judgeContent(object: Case, edits: Edits, observation: Observation, live: ReadonlySet<Update>): void {
   const { history, findings } = object;
   const { op } = observation;
   const shows = () =>
@@ -72,12 +67,14 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], observa
     shown.add(id);
   }
   const delivered = (update: Update) => includes(observation.seen, update);
+  const ofShown = [...shown].flatMap((id) => edits.inserts.get(id) ?? []).filter(delivered);
+  if (ofShown.length === shown.size && live.symmetricDifference(new Set(ofShown)).size === 0) return;
   const maybe = object.maybe(observation);
   let mayBeDeleted = maybe.filter(({ f }) => f === 'delete').length;
-  for (const { insert, element, deletes } of elements) {
-    if (!delivered(insert)) continue;
+  for (const insert of [...new Set([...live, ...ofShown])].sort((a, b) => a.op.begin - b.op.begin)) {
+    const element = elementOf(insert.op.argument);
     const isShown = shown.delete(identity(element));
-    const deleted = deletes.find(delivered);
+    const deleted = edits.deletesOf(insert).find(delivered);
     if (isShown && deleted !== undefined) {
       const explain = () =>
         phrase`${shows()} contains ${formatValue(element)}. But that replica had applied ${nameOp(history, deleted.op.event, `deletion of ${formatValue(element)}`)}.`;

@@ -8,6 +8,7 @@ const MAX_SUMS = 50_000;
 export function isSumOfSome(numbers: readonly number[], target: number): boolean | undefined {
   let sums = new Set([0]);
   for (const [i, number] of numbers.entries()) {
+    if (sums.has(target)) return true;
     const extended = new Set(sums);
     for (const sum of sums) extended.add(sum + number);
     sums = extended;
