@@ -136,7 +136,7 @@ export interface ProcessDeployment extends StopRules {
   images?(): Readonly<Record<string, string>> | undefined;
   /** Creates an unopened client, which runs in the controller's process. For another language, use `programClient`. */
   newClient(context: ServerClientContext): Client;
-  /** Absolute paths of additional log files. The output of the processes is always kept. */
+  /** Absolute paths of files and directories to keep with the run, such as logs and profiles. The output of the processes is always kept. */
   logs?(node: NodeLocation): readonly string[];
 }
 

@@ -1,5 +1,5 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { copyFileSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Stacks } from '../../../histories/stuck-events.ts';
 import { outside } from '../../core/determinism/thread-state.ts';
 import { StartError } from '../../core/errors/start-error.ts';
@@ -18,6 +18,7 @@ import { blindSpotReporters } from './blind-spot-reporters.ts';
 import { ChildCrashes } from './child-crashes.ts';
 import { isFrozen, sampleStacks } from './debug/stuck-stacks.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
+import { tryStat } from './disk/real-files.ts';
 import { serverEnvironmentOf } from './environment.ts';
 import { crashFramesOf, type Job, refusedTo } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
@@ -248,6 +249,21 @@ export class TracedServers implements NodeServers {
 
   flush(): void {
     this.childCrashes.flush();
+  }
+
+  copyOut(path: string, to: string): void {
+    const real = this.machine.files.realTarget(path);
+    const stats = tryStat(real);
+    if (stats?.isFile()) copyFileSync(real, to);
+    if (!stats?.isDirectory()) return;
+    mkdirSync(to);
+    for (const name of readdirSync(real)) {
+      // Links may form a cycle.
+      const isLink = lstatSync(this.machine.files.real(join(path, name)), {
+        throwIfNoEntry: false,
+      })?.isSymbolicLink();
+      if (isLink === false) this.copyOut(join(path, name), join(to, name));
+    }
   }
 
   close(): void {

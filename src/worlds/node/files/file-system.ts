@@ -1,3 +1,4 @@
+import { join } from 'node:path/posix';
 import type { SpaceCall } from '../../../core/faults/durability.ts';
 import { resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
@@ -18,6 +19,7 @@ import {
   isDirectory,
   type Naming,
   namesIn,
+  pathOf,
   placeName,
   REGULAR,
   SYMLINK,
@@ -78,6 +80,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   readonly renamedIn = new WeakMap<Inode, Set<string>>();
   /** The time of the last change to the contents of a file. */
   lastWrite = Number.NEGATIVE_INFINITY;
+  /** Called with the path of each name or file that changes. */
+  onChange: ((path: string) => void) | undefined;
   private nextId = 2;
 
   constructor(options: FileSystemOptions) {
@@ -169,6 +173,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
       const isMoved = namings.some((other) => other.inode === old);
       if (old !== null && !isMoved) this.watchers.notifyRemoved(old);
       this.watchers.notifyName(directory, name);
+      this.onChange?.(join(pathOf(directory), name));
       if (old !== null && inode !== null) this.unsynced.startWriteBack(inode, 'replace', stamp.time);
       if (this.outer === null && old?.data && old.links === 0) this.space.removed(old, old.data.size);
     }
@@ -286,6 +291,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   /** Updates a file's timestamps after a change to its contents, and notifies its watchers. */
   private touch(inode: Inode): void {
     this.lastWrite = this.options.now();
+    this.onChange?.(pathOf(inode));
     if (this.outer === null) inode.modified = inode.changed = this.options.wallClock();
     this.watchers.notify(inode, 'change');
   }

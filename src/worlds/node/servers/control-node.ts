@@ -1,8 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { StartError } from '../../../core/errors/start-error.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Client, Completion } from '../../../core/world/client.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
+import type { FileSystem } from '../files/file-system.ts';
 import type { Host, Running } from '../machine/host.ts';
 import type { Process } from '../process/process.ts';
 import type { ProcessEnd } from '../process/process-end.ts';
@@ -11,6 +13,9 @@ import type { ControlCalls, Done, PlainError, SimulationCalls } from './control-
 
 /** The program that the control node runs. */
 export const CONTROL = fileURLToPath(new URL('./control-process/main.js', import.meta.url));
+
+/** Temporary files and the caches of packages, which nobody expects after a run. */
+const SCRATCH = /^\/tmp\/|^\/home\/\.|\/node_modules\//;
 
 /** The environment variables of a user's module. */
 export interface ModuleEnvironment {
@@ -70,6 +75,18 @@ export class ControlNode {
     process!.modules.provide('momus/simulation', () => ({ simulation: { ...simulation, ready } }));
     // This handle keeps the process alive even while it has no connections.
     process!.handles.add({ keepsAlive: true, abandon() {} });
+  }
+
+  /** Ends the run when the module changes a file, because the user would look for that file on the real disk. */
+  rejectWrites(files: FileSystem): void {
+    files.onChange = (path) => {
+      if (SCRATCH.test(path)) return;
+      const error = new UsageError(
+        `the module writes ${files.paths.real(path)}, but in virtual time it runs in the simulation, whose files vanish with the run; ` +
+          "print to the console, write temporary files to os.tmpdir(), or name a server's files in logs(node)",
+      );
+      this.sim.wakeAt(this.sim.now, () => this.fail(error));
+    };
   }
 
   onEnd({ code, error }: ProcessEnd): void {

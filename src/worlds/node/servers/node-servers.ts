@@ -42,6 +42,8 @@ export interface NodeServers {
   sample?(least?: number): () => Stacks;
   /** Reports the crashes that it has held back. */
   flush?(): void;
+  /** Copies a file or a directory to the real disk. Does nothing if it is missing. */
+  copyOut(path: string, to: string): void;
   /** Releases the node's resources when the run is over. */
   close(): void;
 }

@@ -34,6 +34,7 @@ import type {
   ServerListener,
   World,
 } from '../../../core/world/world.ts';
+import { keepLogs } from '../../servers/kept-logs.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 import { launchedIn } from '../../servers/node-versions.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
@@ -256,8 +257,12 @@ class ServersRun {
       start: () => this.start(),
       stop: async () => {
         const { counts } = await world.stop();
-        for (const machine of this.machines.values()) machine.close();
-        this.clientMachine?.close();
+        try {
+          this.copyLogs();
+        } finally {
+          for (const machine of this.machines.values()) machine.close();
+          this.clientMachine?.close();
+        }
         return {
           counts: { ...counts, exits: this.exits },
           files: inputsOf(sim).hashes(),
@@ -266,6 +271,15 @@ class ServersRun {
       },
       run: (body) => world.run(() => Promise.race([this.untilExitsAreReported(body), control.failure])),
     };
+  }
+
+  private copyLogs(): void {
+    const { deployment, folder } = this.options;
+    if (folder === null) return;
+    for (const location of this.locations)
+      keepLogs(deployment, location, join(folder, 'logs', location.id), (from, to) =>
+        this.machines.get(location.id)!.copyOut(pathsOf(this.sim).seen(from), to),
+      );
   }
 
   private health(): ServerHealth {
@@ -348,6 +362,8 @@ class ServersRun {
 
   private async start(): Promise<void> {
     await this.control.start(this.controlHost, dirname(this.options.module));
+    // While it loads, the module repeats what it has already done in Momus's own process.
+    if (this.options.isOfUser) this.control.rejectWrites(this.controlHost.files);
     await this.control
       .ask((remote, done) => remote.bootstrap(done))
       .catch((error: Error) => {

@@ -6,6 +6,7 @@ import { lineObservation } from '../../../core/world/program-lines.ts';
 import { OrphanShutdown } from '../../servers/orphan-shutdown.ts';
 import type { CommandOptions } from '../../servers/server-processes.ts';
 import type { OutputStream } from '../bindings/owner.ts';
+import { copyOut } from '../files/copy-out.ts';
 import type { HostFolder } from '../files/host-folder.ts';
 import { makeFolder, placeFile } from '../files/place-file.ts';
 import { Host, type Running } from '../machine/host.ts';
@@ -148,6 +149,10 @@ export class SimulatedServers implements NodeServers {
 
   printed(name: string): string {
     return this.log.of(name);
+  }
+
+  copyOut(path: string, to: string): void {
+    copyOut(this.host.files, path, to);
   }
 
   close(): void {}
