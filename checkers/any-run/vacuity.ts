@@ -6,6 +6,7 @@ import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
+import { MISSED_DATA, missedData } from './missed-data.ts';
 import { unjudgedLosses } from './missing-keys.ts';
 import { hasEffectiveUpdate, NO_UPDATES } from './no-updates.ts';
 import { setUpNotes } from './setup.ts';
@@ -16,7 +17,7 @@ import { type Unverified, unverifiedWrites } from './unverified-writes.ts';
  * - No client performed an operation, some function never succeeded, or no update took effect.
  * - Reads succeeded, but all returned null or were empty.
  * - A kind of fault was always rejected, or never overlapped an operation.
- * - Nothing was sent over the cut links, or written to the disks that lost power (if the world reports this).
+ * - Nothing was sent over the cut links, or no power loss reached the data (if the world reports this).
  * - Keys with acknowledged writes had no successful read after the last fault, so a loss would go unnoticed.
  * This applies only to histories with reads.
  */
@@ -39,6 +40,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const faults = faultsOf(history);
   const unverified = unverifiedWrites(history, hasCheckers);
   const unfinished = unfinishedChanges(history);
+  const missed = missedData(history);
   const hasUpdate = hasCheckers ? hasEffectiveUpdate(history) : undefined;
   const spots = [
     ...(hasUpdate === false ? [blindSpot(NO_UPDATES, 'no update ever succeeded')] : []),
@@ -49,14 +51,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     ...(sumOf(harm.lostToCuts) === 0
       ? [blindSpot('ineffective-fault:network/cut', 'no message was sent over a link while it was cut')]
       : []),
-    ...(sumOf(harm.changes) === 0
-      ? [
-          blindSpot(
-            'ineffective-fault:disk/lose-unsynced',
-            'nothing was written to the disks that lost power',
-          ),
-        ]
-      : []),
+    ...(missed ?? []),
     ...(hasCheckers ? unjudgedLosses(history) : []),
     ...unverified,
     ...unfinished,
@@ -65,7 +60,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const notes = [
     ...setUpNotes(history),
     ...failedAtTimes(faults),
-    ...(sumOf(harm.changes) > 0 && sumOf(harm.unsynced) === 0 ? ['no power loss found unsynced data'] : []),
+    ...(missed?.length === 0 && sumOf(harm.unsynced) === 0 ? ['no power loss found unsynced data'] : []),
   ];
   const counts = { warnings: spots.length };
   return {
@@ -77,6 +72,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     possibleGaps: [
       ...possibleGaps(history, faults, unverified[0]).filter((name) => name !== unfinished[0]?.name),
       ...(hasUpdate === undefined ? [] : [NO_UPDATES]),
+      ...(missed === undefined ? [] : [MISSED_DATA]),
     ],
     ...(notes.length > 0 && { notes }),
     ...(unverified[0] && {
@@ -239,7 +235,7 @@ function failedAtTimes({ spans, refused }: Faults): string[] {
 
 /** Collects the damage counts that faults and their repairs report in their completions. */
 function harmDone(history: History) {
-  const reported = { lostToCuts: [] as number[], changes: [] as number[], unsynced: [] as number[] };
+  const reported = { lostToCuts: [] as number[], unsynced: [] as number[] };
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.type[i] !== INFO) continue;
     const value = history.value(i);

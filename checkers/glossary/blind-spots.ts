@@ -89,6 +89,7 @@ export function groupOf({
   if (kind === 'unverified-writes' && text.startsWith(NOTHING_READ)) return 'nothing-checked';
   if (kind === 'unchecked-guarantee' && text.includes(NO_RUN_CHECKED)) return 'incomplete-search';
   if (kind === 'pending-work' && text.startsWith(AFTER_CHECKS)) return null;
-  if (/^ineffective-fault:(maintenance\/(upgrade|procedure)|sabotage)/.test(name)) return 'no-fault';
+  if (/^ineffective-fault:(maintenance\/(upgrade|procedure)|sabotage|power-loss)/.test(name))
+    return 'no-fault';
   return Object.hasOwn(BLIND_SPOT_KINDS, kind) ? BLIND_SPOT_KINDS[kind as BlindSpotKind].group : null;
 }

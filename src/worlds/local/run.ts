@@ -1,5 +1,5 @@
-import { cpSync, existsSync, realpathSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { cpSync, existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
@@ -14,10 +14,10 @@ import type { Version } from '../../core/world/versions.ts';
 import type { Artifacts } from '../../core/world/world.ts';
 import { ClusterRun } from '../servers/cluster-run.ts';
 import { every } from '../servers/every.ts';
+import { keepLogs } from '../servers/kept-logs.ts';
 import type { NodeClock } from './clock/clock.ts';
 import { proveSkew } from './clock/probe.ts';
 import type { NodeDisk } from './disk/disk.ts';
-import { temporaryData } from './disk/temporary-data.ts';
 import { folderOf, type Lease, marksOf, namespaceOf } from './lease.ts';
 import { loadLibc } from './libc.ts';
 import { locationOf, prepareLocation } from './location.ts';
@@ -117,13 +117,6 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     return disk;
   }
 
-  checkPowerLoss(node: NodeId): void {
-    const file = temporaryData(this.cluster.node(node).processes.pids(), realpathSync(this.folder));
-    if (file === undefined) return;
-    const advice = 'keep data in node.data and logs in node.home, or use --world virtual';
-    this.fail(new UsageError(`${node} writes ${file}, which no power loss affects in real time; ${advice}`));
-  }
-
   /** Makes a node lie to its peers, or makes it honest again if `policy` is null. */
   async lie(node: NodeId, policy: LiePolicy | null): Promise<void> {
     const { lie } = this.options.deployment;
@@ -154,7 +147,8 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     await this.setup;
     deployment.onTrace?.((node, event) => this.report({ f: 'node/trace', node, value: event }));
     await cluster.bootstrap();
-    if (deployment.keepsSetUp) for (const disk of this.testbed.disks.values()) await disk.sync();
+    for (const disk of this.testbed.disks.values())
+      await disk.endSetup({ isDurable: deployment.keepsSetUp === true });
     if (cluster.hasEnded) throw new Error('the run has ended');
     this.startClock();
     writeClock(folder);
@@ -233,15 +227,13 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
   }
 
   private copyLogs(): void {
-    const { deployment } = this.options;
-    for (const location of this.cluster.nodes) {
-      for (const log of deployment.logs?.(location) ?? []) {
+    for (const location of this.cluster.nodes)
+      keepLogs(this.options.deployment, location, join(this.folder, 'logs', location.id), (from, to) => {
         try {
-          cpSync(log, join(this.folder, 'logs', location.id, basename(log)), { recursive: true });
+          cpSync(from, to, { recursive: true });
         } catch {
-          // The server may have stopped before it created this log.
+          // The log is missing, or its disk has failed.
         }
-      }
-    }
+      });
   }
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { REVISIT } from '../../../checkers/any-run/missed-data.ts';
 import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -75,6 +76,7 @@ export class Testbed {
       seed: String(this.options.random.fork(`disk/${node}`).uint32()),
       fileSystem: this.options.fileSystem,
     });
+    disk.onRevisit = (value) => this.options.observe({ f: REVISIT, node, value });
     this.disks.set(node, disk);
     return disk;
   }

@@ -196,13 +196,30 @@ describe('faults that hit nothing', () => {
     expect(warningsOf(write, read, cut, during, healed(2), finalRead)).toEqual([]);
   });
 
-  test('such as power losses of disks that nobody used', () => {
-    const loss = (changes: number) => fault('disk/lose-unsynced', { unsynced: 0, changes }, 30);
-    const story = (changes: number) => historyWith(write, read, loss(changes), during, heal, finalRead);
-    expect(warnings(story(0))).toEqual(['nothing was written to the disks that lost power']);
-    expect(check(vacuity(), story(3))).toMatchObject({
-      vacuous: [],
-      notes: ['no power loss found unsynced data'],
-    });
+  test.each([
+    [[], false],
+    [['write'], false],
+    [['missing', 'write'], false],
+    [['missing'], true],
+    [['missing', 'write', 'read'], true],
+  ])('power losses after which a file has the accesses %j reach the data: %s', (accesses, isReached) => {
+    const loss = fault('disk/lose-unsynced', { unsynced: 0, writtenFiles: 1 }, 30);
+    const revisits = accesses.map((access) => ({
+      process: 'nemesis',
+      type: 'info',
+      f: 'file/revisit',
+      node: 'n1',
+      value: { file: 'set.log', access },
+      time: 1e9,
+    }));
+    const history = historyOf([
+      ...historyWith(write, read, loss, during, heal, finalRead),
+      ...revisits,
+    ] as never);
+    expect(check(vacuity(), history)).toMatchObject(
+      isReached
+        ? { vacuous: [], notes: ['no power loss found unsynced data'] }
+        : { vacuous: [expect.stringContaining('no power loss reached the data')] },
+    );
   });
 });

@@ -23,7 +23,9 @@ process.on('SIGTERM', () => {});
 
 removeTree(objects);
 mkdirSync(objects, { recursive: true });
-const session = new Session(mountPoint, source, { backing, objects, seed, fileSystem });
+const session = new Session(mountPoint, source, { backing, objects, seed, fileSystem }, (revisit) =>
+  send({ revisit }),
+);
 const mounted = session.mount();
 process.once('disconnect', () => {
   // A mount in progress cannot be aborted, so wait for it first.
@@ -64,8 +66,8 @@ async function perform(command: DiskCommand) {
       return await session.losePower(command.fate);
     case 'corrupt':
       return await session.corrupt(command.how, command.file);
-    case 'sync':
-      await session.sync();
+    case 'end-setup':
+      await session.endSetup(command.isDurable);
       return null;
     case 'unmount':
       await shutDown();

@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import { recordFailure } from '../../../core/faults/invariant.ts';
@@ -42,6 +43,7 @@ export const NO_DISK_FAULTS: OngoingDiskFaults = { eio: 0, full: false, slow: 0 
  */
 export class NodeDisk {
   isSlow = false;
+  onRevisit: (revisit: Revisit) => void = () => {};
   /** The mount point. */
   readonly path: string;
   private readonly process: ChildProcess;
@@ -110,9 +112,9 @@ export class NodeDisk {
     return this.request('corrupt', { do: 'corrupt', how, file });
   }
 
-  /** Makes all writes so far durable. */
-  async sync(): Promise<void> {
-    await this.request('sync', { do: 'sync' });
+  /** Ends a setup, whose files do not count as the programs' data. With `isDurable`, all writes so far become durable. */
+  async endSetup({ isDurable = true } = {}): Promise<void> {
+    await this.request('end-setup', { do: 'end-setup', isDurable });
   }
 
   /** Unmounts the disk, even if it is in use, and discards its contents. */
@@ -145,6 +147,7 @@ export class NodeDisk {
         if ('ready' in message) resolve();
         else if ('failed' in message) reject(new Error(`cannot mount ${this.path}: ${message.failed}`));
         else if ('broken' in message) recordFailure(message.broken);
+        else if ('revisit' in message) this.onRevisit(message.revisit);
         else this.settle(message);
       });
       this.process.once('error', reject);

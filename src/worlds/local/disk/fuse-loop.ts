@@ -24,7 +24,9 @@ import { VolatileDisk } from './volatile-disk.ts';
 
 const { backing, objects, seed, fileSystem }: LoopSetup = workerData;
 const port = parentPort!;
-const disk = new VolatileDisk(objects, randomOf(seed), fileSystem);
+const disk = new VolatileDisk(objects, randomOf(seed), fileSystem, (revisit) =>
+  post({ did: 'revisit', revisit }),
+);
 const service: Service = { disk, backing, listings: new Map(), nextHandle: 1 };
 const requestBuffer = Buffer.alloc(REQUEST_BYTES);
 const out = Buffer.alloc(OUT_HEADER + MAX_WRITE);
@@ -70,9 +72,9 @@ function perform(message: ToLoop): void {
       post({ did: 'corrupt', damaged });
       break;
     }
-    case 'sync':
-      disk.beginRun();
-      post({ did: 'sync' });
+    case 'end-setup':
+      disk.endSetup(message.isDurable);
+      post({ did: 'end-setup' });
       break;
     case 'finish-sync': {
       const sync = slowSyncs.get(message.sync);

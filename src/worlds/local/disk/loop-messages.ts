@@ -1,3 +1,4 @@
+import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
@@ -23,8 +24,7 @@ export type ToLoop =
   /** `slow` is the extra latency of each sync from now on, in ns. */
   | { readonly do: 'change'; readonly faults: DiskFaults; readonly slow: number }
   | { readonly do: 'corrupt'; readonly how: Corruption | 'bit-flip'; readonly file: string }
-  /** Makes all writes so far durable. */
-  | { readonly do: 'sync' }
+  | { readonly do: 'end-setup'; readonly isDurable: boolean }
   /** Completes a delayed sync. */
   | { readonly do: 'finish-sync'; readonly sync: number };
 
@@ -35,7 +35,8 @@ export type FromLoop =
       readonly did: 'corrupt';
       readonly damaged: { readonly damage: Damage; readonly node: number } | null;
     }
-  | { readonly did: 'sync' }
+  | { readonly did: 'end-setup' }
+  | { readonly did: 'revisit'; readonly revisit: Revisit }
   | { readonly did: 'lose-power'; readonly loss: DiskPowerLoss }
   /** The file system was unmounted. */
   | { readonly did: 'serve' }

@@ -1,3 +1,4 @@
+import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
@@ -29,7 +30,7 @@ export type DiskCommand =
   | { readonly do: 'change'; readonly trouble: Partial<OngoingDiskFaults> }
   | { readonly do: 'lose-power'; readonly fate: UnsyncedFate }
   | { readonly do: 'corrupt'; readonly how: Corruption | 'bit-flip'; readonly file: string }
-  | { readonly do: 'sync' }
+  | { readonly do: 'end-setup'; readonly isDurable: boolean }
   | { readonly do: 'unmount' };
 
 /** The result type of each command. */
@@ -37,7 +38,7 @@ export interface DiskAnswers {
   change: null;
   'lose-power': DiskPowerLoss;
   corrupt: Damage | null;
-  sync: null;
+  'end-setup': null;
   unmount: null;
 }
 
@@ -46,6 +47,7 @@ export type ToDisk = { readonly id: number } & DiskCommand;
 export type FromDisk =
   | { readonly ready: true }
   | { readonly failed: string }
+  | { readonly revisit: Revisit }
   /** The report of a failed assertion. The process then exits. */
   | { readonly broken: string }
   | { readonly id: number; readonly answer?: DiskAnswers[DiskCommand['do']]; readonly error?: string };

@@ -1,4 +1,5 @@
-import { statfsSync } from 'node:fs';
+import { constants, statfsSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   type Entry,
   FileSystemError,
@@ -50,7 +51,9 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
   [OPCODE.FUSE_DESTROY]: () => 0,
   [OPCODE.FUSE_INTERRUPT]: () => 0,
   [OPCODE.FUSE_LOOKUP]({ disk }, { node, body }, out, at) {
-    const found = directory(disk, node).entries!.get(strings(body, 0)[0]!);
+    const [parent, name] = [directory(disk, node), strings(body, 0)[0]!];
+    const found = parent.entries!.get(name);
+    if (found === undefined) disk.revisits.note(() => join(disk.pathOf(parent), name), 'missing');
     return found === undefined ? putEntry(out, at, null) : replyWithEntry(found, out, at);
   },
   [OPCODE.FUSE_FORGET]({ disk }, { node, body }) {
@@ -89,6 +92,7 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     const mode = S_IFREG | (request.body.readUInt32LE(4) & 0o7777);
     const inode = create(service, request, name!, mode);
     inode.data!.handles++;
+    noteOpen(service.disk, inode, request.body);
     const length = replyWithEntry(inode, out, at);
     return length + putOpen(out, at + length, service.nextHandle++);
   },
@@ -124,9 +128,10 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     disk.rename([{ kind: 'add', directory: parent, name: name!, inode }]);
     return replyWithEntry(inode, out, at);
   },
-  [OPCODE.FUSE_OPEN](service, { node }, out, at) {
-    const { data } = inodeById(service.disk, node);
-    if (data !== null) data.handles++;
+  [OPCODE.FUSE_OPEN](service, { node, body }, out, at) {
+    const inode = inodeById(service.disk, node);
+    if (inode.data !== null) inode.data.handles++;
+    noteOpen(service.disk, inode, body);
     return putOpen(out, at, service.nextHandle++);
   },
   [OPCODE.FUSE_RELEASE]({ disk }, { node }) {
@@ -284,6 +289,12 @@ function rename(
     { kind: 'add', directory: to, name: newName, inode },
   ]);
   return 0;
+}
+
+/** The request for an open or a creation begins with the flags of `open`. */
+function noteOpen(disk: VolatileDisk, inode: Inode, request: Buffer): void {
+  const isWriteOnly = (request.readUInt32LE(0) & constants.O_WRONLY) !== 0;
+  disk.revisits.note(() => disk.pathOf(inode), isWriteOnly ? 'write' : 'read');
 }
 
 const S_ISGID = 0o2000;

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, statfs, write } from 'node:fs';
 import { Worker } from 'node:worker_threads';
+import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import { scaledByLoad } from '../../../core/watchdog/deadline.ts';
@@ -27,12 +28,14 @@ export class Session {
   /** Timers that complete delayed syncs, keyed by sync number. */
   private readonly slowSyncs = new Map<number, NodeJS.Timeout>();
 
-  constructor(mountPoint: string, source: string, setup: LoopSetup) {
+  constructor(mountPoint: string, source: string, setup: LoopSetup, onRevisit: (revisit: Revisit) => void) {
     this.mountPoint = mountPoint;
     this.source = source;
     this.loop = new Worker(LOOP, { workerData: setup });
     this.failed = new Promise((_, reject) => this.loop.once('error', reject));
-    this.loop.on('message', (message: FromLoop) => this.receive(message));
+    this.loop.on('message', (message: FromLoop) =>
+      message.did === 'revisit' ? onRevisit(message.revisit) : this.receive(message),
+    );
   }
 
   /** Mounts the file system. Throws with the output of mount(8) on failure. */
@@ -81,8 +84,8 @@ export class Session {
     return damaged.damage;
   }
 
-  async sync(): Promise<void> {
-    await this.requestWhileServing('sync', { do: 'sync' });
+  async endSetup(isDurable: boolean): Promise<void> {
+    await this.requestWhileServing('end-setup', { do: 'end-setup', isDurable });
   }
 
   /** Terminates the thread. Call it after `abort`. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import { DURABILITY, type FileSystemKind, type SpaceCall } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
@@ -12,14 +13,15 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { FileData } from './file-data.ts';
 import { FileSystemError } from './fuse.ts';
 import { type Inode, isDirectory, S_IFDIR, S_IFMT, S_IFREG, timeNow } from './inode.ts';
+import { Revisits } from './revisits.ts';
 
 /** The disk faults implemented here. Slow syncs are implemented by `Session`. */
 export type DiskFaults = Pick<DiskPolicy, 'eio' | 'full'>;
 
 /** The outcome of a power loss, with a measure of disk activity. */
 export interface DiskPowerLoss extends PowerLoss {
-  /** Number of changes since the previous power loss or the start of the run. Zero means that the disk was unused. */
-  readonly changes: number;
+  /** The number of files that programs have written since the workload began. */
+  readonly writtenFiles: number;
 }
 
 /** Addition or removal of a name in a directory. */
@@ -41,6 +43,7 @@ export class VolatileDisk {
   readonly root: Inode;
   /** Inodes that a name, the kernel, a program or an unsynced change still refers to. */
   readonly inodes = new Map<number, Inode>();
+  readonly revisits: Revisits;
   private readonly random: RandomStream;
   private readonly objects: string;
   private readonly unsynced: UnsyncedChanges<Inode>;
@@ -48,11 +51,16 @@ export class VolatileDisk {
   private readonly names = new WeakMap<Inode, { readonly directory: Inode; readonly name: string }>();
   private readonly space: DiskSpace<Inode>;
   private currentFaults: DiskFaults = HEALTHY_DISK;
-  private changesBefore = 0;
+  private written = new WeakSet<Inode>();
   private nextId = 1;
 
   /** `objects` is an empty directory for the files' contents. */
-  constructor(objects: string, random: RandomStream, fileSystem: FileSystemKind = 'ext4') {
+  constructor(
+    objects: string,
+    random: RandomStream,
+    fileSystem: FileSystemKind = 'ext4',
+    onRevisit: (revisit: Revisit) => void = () => {},
+  ) {
     // `revertsOnError` is off because the real kernel keeps its cached pages after a failed sync. Old data reappears
     // only after a power loss.
     const rules = {
@@ -63,6 +71,7 @@ export class VolatileDisk {
     };
     this.space = new DiskSpace(rules.space, random);
     this.unsynced = new UnsyncedChanges({ rules, space: this.space, nameOf: (inode) => this.pathOf(inode) });
+    this.revisits = new Revisits(onRevisit);
     this.objects = objects;
     this.random = random;
     this.root = this.newInode(S_IFDIR | 0o755, 0, 0);
@@ -198,14 +207,16 @@ export class VolatileDisk {
     if (this.unsynced.firstUnreadable(inode, at, length) !== null) throw new FileSystemError('EIO');
   }
 
-  /** Makes the run's setup durable and resets the count of changes. */
-  beginRun(): void {
-    this.unsynced.syncAll();
-    this.changesBefore = this.now;
+  /** Ends a setup, whose files do not count as written. With `isDurable`, no power loss undoes it. */
+  endSetup(isDurable: boolean): void {
+    if (isDurable) this.unsynced.syncAll();
+    this.written = new WeakSet();
   }
 
   /** Applies a power loss to the unsynced changes. No program may have a file open. */
   losePower(fate: UnsyncedFate): DiskPowerLoss {
+    const written = this.files().flatMap(({ file, inode }) => (this.written.has(inode) ? file : []));
+    this.revisits.add(written);
     const loss = this.unsynced.losePower(fate, this.random);
     for (const inode of [...this.inodes.values()]) {
       inode.lookups = 0;
@@ -213,9 +224,7 @@ export class VolatileDisk {
       inode.data?.close();
       this.forgetUnreachable(inode);
     }
-    const changes = this.now - this.changesBefore;
-    this.changesBefore = this.now;
-    return { ...loss, changes };
+    return { ...loss, writtenFiles: written.length };
   }
 
   /** Corrupts a file that matches the pattern. Returns null if none matches. */
@@ -253,10 +262,11 @@ export class VolatileDisk {
 
   private addData(inode: Inode, change: DataChange): void {
     inode.mtime = inode.ctime = timeNow();
+    this.written.add(inode);
     this.unsynced.addData(this.unsynced.stamp(), inode, change);
   }
 
-  private pathOf(inode: Inode): string {
+  pathOf(inode: Inode): string {
     const entry = this.names.get(inode);
     return entry === undefined ? '' : join(this.pathOf(entry.directory), entry.name);
   }

@@ -34,8 +34,6 @@ export interface FaultTarget {
   /** Absent for the hosts of a function test. */
   strikeProcess?(fault: SingleProcessFault): Promise<string>;
   restoreAll?(): Promise<unknown>;
-  /** Ends the run if a power loss would miss files that the node is writing. */
-  checkPowerLoss?(node: NodeId): void;
   resumeAll(): Promise<unknown>;
   restartAll(): Promise<unknown>;
 }
@@ -43,7 +41,6 @@ export interface FaultTarget {
 /** Injects a fault and returns its effect. */
 export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
   assertFaultSupported('linux', fault);
-  if (fault.kind === 'disk/lose-unsynced') run.checkPowerLoss?.(fault.node);
   run.diskFaults.inject(fault);
   switch (fault.kind) {
     case 'network/cut':

@@ -93,7 +93,7 @@ export class LocalHost {
 
   /** Makes the disk's current contents durable, for example after a test's setup. */
   async syncDisk(): Promise<void> {
-    await this.disk?.sync();
+    await this.disk?.endSetup();
   }
 
   /** Copies a project to the host, once. Returns the mounts that put the copy at the project's original path. */
