@@ -7,7 +7,6 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openBlob } from '../../../../src/worlds/compose/images/archives/blob.ts';
-import { zstdFrames } from '../../../../src/worlds/compose/images/archives/zstd-frames.ts';
 import { ImageCache } from '../../../../src/worlds/compose/images/cache.ts';
 import { ImageFinder } from '../../../../src/worlds/compose/images/image-finder.ts';
 import { pullImage } from '../../../../src/worlds/compose/images/pull.ts';
@@ -166,12 +165,9 @@ test.skipIf(findProgram('zstd') === null)(
     const bytes = Buffer.concat([skippable, ...frames, skippable]);
     const file = join(project({}), 'layer');
     writeFileSync(file, bytes);
-    expect(zstdFrames(file, 0, bytes.length).map(([from, to]) => to - from)).toEqual(
-      frames.map(({ length }) => length),
-    );
     expect(sha256(await buffer(openBlob({ file, at: 0, size: bytes.length })))).toBe(
       sha256(Buffer.concat(parts)),
     );
-    expect(() => zstdFrames(file, 0, bytes.length - 20)).toThrow('damaged');
+    await expect(buffer(openBlob({ file, at: 0, size: bytes.length - 20 }))).rejects.toThrow();
   },
 );

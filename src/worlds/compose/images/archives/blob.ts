@@ -1,7 +1,6 @@
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { pipeline, Readable, type Transform } from 'node:stream';
 import zlib from 'node:zlib';
-import { isZstdMagic, zstdFrames } from './zstd-frames.ts';
 
 /** A byte range of a file, such as a standalone layer or a layer inside an archive. */
 export interface Blob {
@@ -24,7 +23,7 @@ export function openBlob(blob: Blob): AsyncIterable<Buffer> {
   if (blob.size === 0) return Readable.from([]);
   const compression = compressionOf(blob);
   if (compression === 'gzip') return pipeThrough(streamOf(blob), zlib.createGunzip({ chunkSize: CHUNK }));
-  return compression === 'zstd' ? unzstd(blob) : streamOf(blob);
+  return compression === 'zstd' ? pipeThrough(streamOf(blob), zlib.createZstdDecompress()) : streamOf(blob);
 }
 
 function streamOf({ file, at, size }: Blob): Readable {
@@ -62,16 +61,12 @@ export function compressionOf({ file, at, size }: Blob): 'gzip' | 'zstd' | null 
   if (size < 4) return null;
   const start = readBlob({ file, at, size: 4 });
   if (start.readUInt16BE() === 0x1f8b) return 'gzip';
-  return isZstdMagic(start.readUInt32LE()) ? 'zstd' : null;
+  // A layer may begin with a skippable frame (RFC 8878, section 3.1).
+  const magic = start.readUInt32LE();
+  return magic === 0xfd2fb528 || magic >>> 4 === 0x184d2a5 ? 'zstd' : null;
 }
 
 /** Pipes a stream through a decoder, so that errors of both reach the reader. */
 function pipeThrough(stream: Readable, decoder: Transform): AsyncIterable<Buffer> {
   return pipeline(stream, decoder, () => {});
-}
-
-async function* unzstd({ file, at, size }: Blob): AsyncGenerator<Buffer> {
-  // Node's decoder stops at the end of the first frame.
-  for (const [from, to] of zstdFrames(file, at, at + size))
-    yield* pipeThrough(streamOf({ file, at: from, size: to - from }), zlib.createZstdDecompress());
 }
