@@ -170,14 +170,6 @@ test('only onAbort listens for abort events, so that an earlier abort is not mis
   expect(listening.map(({ path }) => path)).toEqual(['src/core/runtime/on-abort.ts']);
 });
 
-test('files are removed by removeFile and removeTree, since rmSync follows links in some versions of Node', () => {
-  const removing = SOURCES.filter(({ code }) => /\brmSync\(/.test(code));
-  expect(removing.map(({ path }) => path)).toEqual([
-    'src/core/runtime/remove.ts',
-    'src/worlds/local/nodes/end.ts',
-  ]);
-});
-
 test('there are no import cycles, including type imports', () => {
   const files = new Map(ALL.map((file) => [file.path, file]));
   const state = new Map<string, 'open' | 'done'>();

@@ -1,6 +1,4 @@
-// These functions avoid calling `rmSync` on symbolic links. In Node 24 before 24.13 it follows the link, so it
-// leaves a dangling link in place and rejects a link to a directory (nodejs/node#61020).
-import { lstatSync, rmSync, unlinkSync } from 'node:fs';
+import { rmSync, unlinkSync } from 'node:fs';
 
 /** Removes a file or a symbolic link, but never the link's target. Does nothing if the path does not exist; throws for a directory. */
 export function removeFile(path: string): void {
@@ -14,8 +12,7 @@ export function removeFile(path: string): void {
 /** Like `removeFile`, but also removes a directory with its contents. */
 export function removeTree(path: string): void {
   try {
-    if (lstatSync(path).isDirectory()) rmSync(path, { recursive: true, force: true });
-    else unlinkSync(path);
+    rmSync(path, { recursive: true, force: true });
   } catch (error) {
     if (!isAbsent(error)) throw error;
   }

@@ -23,6 +23,3 @@ export type LedgerMessage =
   | { readonly withdrawn: string }
   | { readonly blindSpot: string; readonly name: BlindSpotName }
   | { readonly unanswered: string; readonly why: string };
-
-/** Prefix of the messages that a program writes to standard error if it imports `momus/test` from release 0.2. */
-export const MARK = '\u0002momus ';

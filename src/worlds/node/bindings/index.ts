@@ -81,7 +81,7 @@ const SIMULATED: Readonly<Record<string, BindingFactory>> = {
   http_parser: httpParser,
   inspector,
   js_stream: jsStream,
-  // Newer Node versions serialize IPC messages with this binding.
+  // Node serializes IPC messages with this binding.
   ipc_serdes: ({ realm }, real) =>
     withOverrides(real, { deserialize: (bytes: unknown) => adopt(realm, real.deserialize(bytes)) }),
   messaging,

@@ -22,22 +22,16 @@ export function errors(owner: Owner, real: Binding): Binding {
   });
 }
 
-/**
- * Handle types. Older Node versions expect the name, newer versions the number. stdout and stderr are reported as files,
- * so that writes to them are synchronous.
- */
-const FILE = { name: 'FILE', number: 3 } as const;
-const PIPE = { name: 'PIPE', number: 4 } as const;
+/** Handle types. stdout and stderr are reported as files, so that writes to them are synchronous. */
+const FILE = 3;
+const PIPE = 4;
 
 /** `internalBinding('util')`: reports standard streams as files, and loads built-in modules from the realm. */
 export function util(owner: Owner, real: Binding): Binding {
   const { realm } = owner;
-  const returnsNames =
-    typeof real.guessHandleType === 'function' && typeof real.guessHandleType(1) === 'string';
   return withOverrides(real, {
     guessHandleType(fd: number) {
-      const { name, number } = fd !== 1 && fd !== 2 && filesOf(owner).pipeAt(fd) !== null ? PIPE : FILE;
-      return returnsNames ? name : number;
+      return fd !== 1 && fd !== 2 && filesOf(owner).pipeAt(fd) !== null ? PIPE : FILE;
     },
     sleep() {},
     shouldAbortOnUncaughtToggle: real.shouldAbortOnUncaughtToggle.slice(),
@@ -49,7 +43,7 @@ export function util(owner: Owner, real: Binding): Binding {
         .slice(1, depth + 1);
       return frames.some((frame) => /[\\/]node_modules[\\/]/.test(frame));
     },
-    // Newer Node versions implement this natively, which would crash in a simulated realm.
+    // Node implements this natively, which would crash in a simulated realm.
     defineLazyProperties(target: object, id: Untyped, names: readonly string[], enumerable = true) {
       // In some calls `id` maps each name to a whole module.
       const load = (name: string) =>

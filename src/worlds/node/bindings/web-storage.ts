@@ -3,7 +3,7 @@ import type { Owner } from './owner.ts';
 import { withOverrides } from './pass-through.ts';
 
 /**
- * `internalBinding('webstorage')`: the in-memory `sessionStorage` of newer Node versions. `localStorage` is not
+ * `internalBinding('webstorage')`: the in-memory `sessionStorage`. `localStorage` is not
  * simulated, because Node provides it only with a flag that names its file.
  */
 export function webStorage(_: Owner, real: Binding): Binding {

@@ -72,7 +72,6 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
     setInitializeImportMetaObjectCallback(callback: Untyped) {
       initializeMeta = callback;
     },
-    /** Only newer Node versions call this. */
     setImportMetaResolveInitializer(callback: Untyped) {
       resolverFor = callback;
     },
@@ -82,7 +81,7 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
 /** Evaluates a module. Returns a promise of the realm, because V8's own promise would settle in the host's microtasks. */
 function evaluate(owner: Owner, real: Binding, wrap: Untyped): unknown {
   const { Promise: RealmPromise } = owner.realm.global;
-  if (isAsync(wrap)) {
+  if (wrap.hasAsyncGraph) {
     let resolvers: Resolvers;
     const done = new RealmPromise((resolve: Resolvers['resolve'], reject: Resolvers['reject']) => {
       resolvers = { resolve, reject };
@@ -96,14 +95,6 @@ function evaluate(owner: Owner, real: Binding, wrap: Untyped): unknown {
   } catch (error) {
     return RealmPromise.reject(error);
   }
-}
-
-/**
- * Whether the module or one of its imports has a top-level await. Before Node 20.19.5 and 22.17, only `instantiateSync`
- * reports that.
- */
-function isAsync(wrap: Untyped): boolean {
-  return wrap.hasAsyncGraph ?? wrap.isGraphAsync?.() ?? wrap.instantiateSync();
 }
 
 interface Resolvers {

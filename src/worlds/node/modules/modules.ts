@@ -51,7 +51,7 @@ export class Modules {
 
   /** Calls `begin` to start the main program, and `onLoaded` when it has finished, including any top-level await. */
   follow(begin: () => void, onLoaded: () => void): void {
-    const { requireBuiltin, global, evaluate } = this.realm();
+    const { global, evaluate } = this.realm();
     // The callback must belong to the realm, or it would run in the host's microtasks. Evaluate it before the program
     // starts, because evaluating also runs pending microtasks.
     const whenDone = evaluate('((done, call) => void done.then(() => call()))');
@@ -59,17 +59,10 @@ export class Modules {
     const loaded = () => {
       this.isUnfinished = false;
       onLoaded();
-      return true;
     };
     const { entry_point_promise_private_symbol: ENTRY_PROMISE } = internals().binding('util').privateSymbols;
-    // Older Node versions remove this listener when the main file is done, so its absence signals completion.
-    const { handleProcessExit } = requireBuiltin('internal/modules/run_main');
-    const { process } = global;
-    const isListening = () => process.listeners('exit').includes(handleProcessExit);
     this.isUnfinished = true;
-    if (ENTRY_PROMISE !== undefined && global[ENTRY_PROMISE] !== undefined)
-      whenDone(global[ENTRY_PROMISE], loaded);
-    else if (isListening()) this.watch({ settle: () => !isListening() && loaded(), owns: () => false });
+    if (global[ENTRY_PROMISE] !== undefined) whenDone(global[ENTRY_PROMISE], loaded);
     else loaded();
   }
 

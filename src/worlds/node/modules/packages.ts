@@ -15,7 +15,7 @@ type Manifest = readonly unknown[];
 /** Index of "disabled" in `compileCacheStatus`. */
 const DISABLED = 3;
 
-/** `internalBinding('modules')`, which only newer Node versions have: reads package.json files from the machine's disk. */
+/** `internalBinding('modules')`: reads package.json files from the machine's disk. */
 export function modules(owner: Owner, real: Binding): Binding {
   const packages = new Packages(owner);
   const typeOf = (manifest: Manifest | undefined) => manifest?.[2] as string | undefined;

@@ -32,9 +32,7 @@ export function javascriptIn(owner: Owner, file: string, text: string): string {
   }
   if (code === text || !code.includes(INLINE_MAP)) return code;
   const maps = realm.requireBuiltin!('internal/source_map/source_map_cache');
-  // Older Node versions have a different function for this.
-  if (maps.setSourceMapsSupport === undefined) maps.setSourceMapsEnabled(true);
-  else if (!maps.getSourceMapsSupport().enabled)
+  if (!maps.getSourceMapsSupport().enabled)
     maps.setSourceMapsSupport(true, { nodeModules: false, generatedCode: false });
   return code;
 }

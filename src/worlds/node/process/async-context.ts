@@ -17,7 +17,7 @@ interface TaggedResource {
 export class AsyncContext implements OwnerAsync {
   private readonly enter: <T>(callback: () => T) => T | undefined;
   private hooks: Untyped;
-  /** The `AsyncContextFrame` module. Newer Node versions use it to keep all storages in one frame, without hooks. */
+  /** The `AsyncContextFrame` module, which keeps all storages in one frame, without hooks. */
   private frames: Untyped;
 
   constructor(enter: <T>(callback: () => T) => T | undefined) {
@@ -27,12 +27,8 @@ export class AsyncContext implements OwnerAsync {
   /** Connects to Node's library. Call it after the library has booted. */
   begin({ requireBuiltin }: Realm): void {
     this.hooks = requireBuiltin('internal/async_hooks');
-    try {
-      const frames = requireBuiltin('internal/async_context_frame');
-      if (frames.isEnabled ?? frames.enabled) this.frames = frames;
-    } catch {
-      // Older Node versions have no such module.
-    }
+    const frames = requireBuiltin('internal/async_context_frame');
+    if (frames.enabled) this.frames = frames;
   }
 
   end(): void {

@@ -19,7 +19,6 @@ import type { ContainerContext, Launcher, LauncherOptions, StartListener } from 
 import { withFirstStart } from './first-start.ts';
 import { programFor } from './program-for.ts';
 import { programInRoot, programText } from './program-in-root.ts';
-import { withoutMessages } from './without-messages.ts';
 
 /** Programs in this directory run the actors of built-in systems. They are written for the simulator, so they are never traced. */
 const BUILT_IN_PROGRAMS = fileURLToPath(new URL('../../../../run/', import.meta.url));
@@ -193,7 +192,7 @@ export class TracedLauncher implements Launcher, TracedRun {
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...blindSpotReporters(sim, host.name, (oddity) => recording.observe(oddity)),
     };
-    const traced = new TracedHost(sim, host, withoutMessages(listener), hostOptions);
+    const traced = new TracedHost(sim, host, listener, hostOptions);
     this.tracedHosts.set(host, traced);
     this.sim.machines.set(host.name, traced);
     traced.nameHosts(host.network.names.hostsFile(host.name));

@@ -36,7 +36,7 @@ export function fileCall(
 
 const MAX_DESCRIPTORS = 2 ** 31 - 1;
 
-/** Throws Node's error for an invalid integer argument. Newer Node versions leave this check to the binding. */
+/** Throws Node's error for an invalid integer argument. Node leaves this check to the binding. */
 function requireInteger({ realm }: Owner, value: unknown, name: string, max: number): void {
   if (Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max) return;
   realm.requireBuiltin!('internal/validators').validateInteger(value, name, 0, max);
@@ -72,7 +72,7 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
         : throughGate(files, gated, operation, (allowed) => callUnlessHostCrashed(files, allowed))!;
       if ('value' in outcome) return outcome.value;
       const error = toNodeError(outcome.error) as Untyped;
-      // Older Node versions pass a context object to receive the error.
+      // Some calls, such as `writeBuffer`, pass a context object to receive the error.
       const context = args[call.count + 1];
       if (typeof context !== 'object' || context === null)
         throw withStackOf(callee, error, owner.realm.global);

@@ -75,7 +75,7 @@ function unsupportedCall(owner: Owner, name: string): () => never {
   };
 }
 
-/** Returns the recursive `rm` and `cp` calls, which newer Node versions implement natively. */
+/** Returns the recursive `rm` and `cp` calls, which Node implements natively. */
 function treeCalls(files: ProcessFiles): FileCalls {
   return {
     rmSync: fileCall('rm', 4, 'path', (path) => removeAll(files, files.absolute(path))),

@@ -32,14 +32,14 @@ export function caresWrap(owner: Owner, real: Binding): Binding {
     return OK;
   };
 
-  /** `order` is a `DNS_ORDER_*` constant or, in older Node versions, the `verbatim` flag. */
-  const getaddrinfo = (request: Untyped, name: string, family: number, hints = 0, order: unknown = 0) => {
+  /** `order` is a `DNS_ORDER_*` constant. */
+  const getaddrinfo = (request: Untyped, name: string, family: number, hints = 0, order = 0) => {
     const addresses = lookup(name);
     let found = addresses.filter((address) => family === 0 || isVersion6(address) === (family === 6));
     if (found.length === 0 && family === 6 && hints & real.AI_V4MAPPED) found = addresses.map(mapped);
     if (found.length === 0) return respond(request, errnoOf('EAI_NONAME'));
-    const preferredFamily = order === false || (order !== 0 && order === real.DNS_ORDER_IPV4_FIRST) ? 4 : 6;
-    if (order !== 0 && order !== true)
+    const preferredFamily = order === real.DNS_ORDER_IPV4_FIRST ? 4 : 6;
+    if (order !== real.DNS_ORDER_VERBATIM)
       found = found.toSorted((a, b) => rank(a, preferredFamily) - rank(b, preferredFamily));
     return respond(request, null, realmArray(found));
   };

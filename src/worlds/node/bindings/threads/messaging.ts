@@ -175,7 +175,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
     setDeserializerCreateFunction: setCreator,
     setDeserializerCreateObjectFunction: setCreator,
     DOMException: realm.perContext?.DOMException ?? real.DOMException,
-    // Newer Node versions implement this natively, which would crash in a simulated realm.
+    // Node implements this natively, which would crash in a simulated realm.
     exposeLazyDOMExceptionProperty(global: object) {
       const value = realm.perContext.DOMException;
       Object.defineProperty(global, 'DOMException', { value, writable: true, configurable: true });
