@@ -1,6 +1,6 @@
 // Makes a fresh or updated checkout ready to run: dependencies, then the build, each only when it is out of date.
-// --build builds anew, for packages. --prepare only builds: npm calls it after an installation in the checkout, and before it packs a copy for
-// a project that depends on the repository.
+// --build builds again from nothing, for packages. --prepare only builds: npm calls it after an installation in the checkout, also in its
+// clone of a Git dependency. Its script is `postprepare`, because npm warns about a package that has `prepare`.
 // --unbundled leaves each module in a file of its own, for coverage.
 // No package may be imported here, because none is installed yet.
 import { spawnSync } from 'node:child_process';
@@ -39,10 +39,9 @@ if (anew || modified(BUILT) < newestSource()) {
   if (anew) rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
   for (const path of [...orphans(), COMMIT]) rmSync(path, { force: true });
   run(process.execPath, [TYPESCRIPT, '-p', 'tsconfig.build.json']);
-  const isBundled = !process.argv.includes('--unbundled');
-  if (isBundled) run(process.execPath, ['scripts/build-packs.mjs']);
+  if (!process.argv.includes('--unbundled')) run(process.execPath, ['scripts/build-packs.mjs']);
   run(process.execPath, ['scripts/build-page.mjs']);
-  if (isBundled) run(process.execPath, ['scripts/build-bundles.mjs']);
+  run(process.execPath, ['scripts/list-published.mjs']);
   writeFileSync(join(ROOT, BUILT), '');
 }
 

@@ -4,10 +4,9 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execaNode } from 'execa';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
-import { momus } from './momus.ts';
 
 const temporary = temporaryFolder();
 
@@ -35,34 +34,9 @@ export function load(url, context, next) {
   return { out: stdout, files: urls.map((url) => fileURLToPath(url)) };
 }
 
-beforeAll(async () => {
-  const flags = '--bug no-write-back --seed 1 --time-limit 1s --no-report --store';
-  await momus('test', 'abd', ...flags.split(' '), temporary('store'));
-}, 60_000);
-
 test('--help loads only the declarations of the commands', async () => {
   const { out, files } = await started('--help');
   expect(out).toContain('Debug a failure:');
   expect(files.length).toBeLessThan(100);
   expect(files.reduce((bytes, file) => bytes + statSync(file).size, 0)).toBeLessThan(255_000);
-});
-
-test.each(['list systems', 'list runs --json', 'list findings --json', 'show --json', 'explain raft --json'])(
-  '%s runs from a bundle, and prints the same as without it',
-  async (line) => {
-    const args = [...line.split(' '), ...(line.startsWith('explain') ? [] : ['--store', temporary('store')])];
-    const [bundled, unbundled] = [await started(...args), await momus(...args)];
-    expect(bundled.files.length).toBeLessThan(5);
-    const words = (text: string) =>
-      text
-        .replace(/(node \S*main\.js|(npx )?momus) /g, '')
-        .split(/\s+/)
-        .filter(Boolean);
-    expect(words(bundled.out)).toEqual(words(unbundled.out));
-  },
-);
-
-test("a user's file is not loaded into the bundle", async () => {
-  const { out } = await started('list', join(ROOT, 'examples/algorithm/register.mjs'));
-  expect(out).toContain('workloads register');
 });

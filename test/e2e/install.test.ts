@@ -30,6 +30,14 @@ test('npx runs the command, and programs import the package', async () => {
   expect(await project.run(['node', '--input-type=module', '-e', program])).toBe('function');
 });
 
+test('the package has at most 1,500 files', () => {
+  const entries = readdirSync(join(INSTALLED, 'node_modules/momus'), {
+    recursive: true,
+    withFileTypes: true,
+  });
+  expect(entries.filter((entry) => entry.isFile()).length).toBeLessThanOrEqual(1_500);
+});
+
 test('every link in the package leads to a file and a heading in the package', () => {
   const root = join(INSTALLED, 'node_modules/momus');
   const pages = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(

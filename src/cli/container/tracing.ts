@@ -12,8 +12,8 @@ import type { Runner } from './runner.ts';
  * native package, which the container installs later.
  */
 export const PROBE_SCRIPT = `
-const at = (path) => require('node:url').pathToFileURL(process.argv[1] + path);
-Promise.all([import(at('/worlds/traced/support.js')), import(at('/core/runtime/koffi.js'))]).then(async ([{ whyNoVirtualTime }, { KOFFI }]) => {
+const at = (path) => require('node:url').pathToFileURL(process.argv[1] + '/cli/container/' + path);
+Promise.all([import(at('../../worlds/traced/support.js')), import(at('../../core/runtime/koffi.js'))]).then(async ([{ whyNoVirtualTime }, { KOFFI }]) => {
   const reason = await whyNoVirtualTime();
   console.log(JSON.stringify(reason === undefined || reason.includes(KOFFI) || reason));
 });`;

@@ -1,12 +1,10 @@
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { codeId } from '../../run/user-files/tested-code.ts';
 import { VERSION } from '../../version.ts';
 
-const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const SOURCE_DIRECTORIES = ['src', 'checkers', 'histories', 'nemeses', 'workloads'];
+/** `scripts/list-published.mjs` writes the hash of the published code. */
+const HASH_FILE = new URL('../../build-id.txt', import.meta.url);
 
 let cachedId: string | undefined;
 
@@ -15,7 +13,7 @@ let cachedId: string | undefined;
  * give the same results for a run. Editing a system or a checker changes the ID, even if the version stays the same.
  */
 export function buildId(): string {
-  cachedId ??= `${VERSION}+${hashOfCode()}`;
+  cachedId ??= `${VERSION}+${readFileSync(HASH_FILE, 'utf8')}`;
   return cachedId;
 }
 
@@ -23,17 +21,4 @@ export function buildId(): string {
 export function buildIdWith(tests: readonly ResolvedSpec[]): string {
   const code = codeId(tests);
   return code === '' ? buildId() : `${buildId()}.${code}`;
-}
-
-function hashOfCode(): string {
-  const hash = createHash('sha256');
-  for (const directory of SOURCE_DIRECTORIES) {
-    const files = readdirSync(ROOT + directory, { recursive: true, encoding: 'utf8' });
-    for (const file of files.sort())
-      if (file.endsWith('.js'))
-        hash
-          .update(`${directory}/${file.replaceAll('\\', '/')}\n`)
-          .update(readFileSync(`${ROOT}${directory}/${file}`));
-  }
-  return hash.digest('hex').slice(0, 8);
 }

@@ -10,9 +10,9 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { userCache } from '../../../core/runtime/cache-directory.ts';
 import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
 import type { UsedImages } from '../../../core/spec/test-spec.ts';
 import { lockFile } from '../../local/file-lock.ts';
@@ -238,7 +238,7 @@ export function touch(path: string): void {
 /** Returns the cache directory: machine-wide for root, and under the home directory for other users. */
 export function cacheFolder(): string {
   if (canChown()) return '/var/cache/momus/images';
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'momus/images');
+  return userCache('images');
 }
 
 /** Whether this process can change file owners. */

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { HistoryBuilder } from '../../../../histories/builder.ts';
 import type { History } from '../../../../histories/history.ts';
 import type { TestListeners, TestResult, TestTask } from '../../../core/function-test/run/task.ts';
+import { COMPILE_CACHE } from '../../../core/runtime/cache-directory.ts';
 import { onAbort } from '../../../core/runtime/on-abort.ts';
 import type { Secrets } from '../../../core/secrets/redactor.ts';
 import type { Stall } from '../../../core/watchdog/hang.ts';
@@ -263,7 +264,11 @@ function newProcess(timeZone: string, flags: readonly string[] = []): TestProces
   const [TZ, ...kindFlags] = timeZone.startsWith(FORKING)
     ? [timeZone.slice(FORKING.length), ...FORKING_FLAGS]
     : [timeZone, ...HEAP_FLAGS];
-  return new TestProcess(PROGRAM, [...FLAGS, ...kindFlags, ...flags], { TZ: TZ!, ...localeEnv });
+  return new TestProcess(PROGRAM, [...FLAGS, ...kindFlags, ...flags], {
+    TZ: TZ!,
+    NODE_COMPILE_CACHE: COMPILE_CACHE,
+    ...localeEnv,
+  });
 }
 
 /** Finds an idle process whose view of the user's files is up to date. */

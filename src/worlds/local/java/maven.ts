@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, renameSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { userCache } from '../../../core/runtime/cache-directory.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { findProgram } from '../programs/search-path.ts';
@@ -12,8 +12,8 @@ export const MAVEN: ServerBinary = { binary: 'mvn', package: 'maven' };
 
 /** Where `momus doctor --install` keeps the jars of a package: a user's own directory, and root's, which all users share. */
 export function mavenDirectoriesOf(program: ServerBinary): [own: string, shared: string] {
-  const below = (cache: string) => join(cache, 'momus/maven', artifactOf(program));
-  return [below(process.env.XDG_CACHE_HOME || join(homedir(), '.cache')), below('/var/cache')];
+  const name = join('maven', artifactOf(program));
+  return [userCache(name), join('/var/cache/momus', name)];
 }
 
 /** Fetches a package and its dependencies into `target`, from the repository in the user's Maven settings. Throws a `UsageError` on failure. */
