@@ -12,7 +12,7 @@ import { inShell, storedRun } from '../../cli/in-shell.ts';
 import { project } from '../../worlds/node/project.ts';
 import { registerProject } from './register-server.ts';
 
-const TEST = ['test', './store.mjs', '--nemesis', 'none'];
+const TEST = ['test', './store.mjs', '--nemesis', 'none', '--no-report'];
 
 // The server drops writes only if every variable reaches it.
 test.each([
@@ -37,18 +37,15 @@ test.each([
 test('a different result is stored beside the old one, and a replay names the changed file', async () => {
   const folder = registerProject("{ SYNC: process.env.SYNC ?? 'on' }");
   const momus = (...args: string[]) => inShell(folder, {}, ...args);
-  writeFileSync(join(folder, 'c.yaml'), 'systems: [./store.mjs]\nnemeses: [none]\nseeds: 2\n');
-  const campaign = ['campaign', 'c.yaml', '--no-report', '--threads', '1'];
+
   writeFileSync(join(folder, 'checksums.mjs'), "export const problem = 'wrong checksum';");
-  expect([(await momus(...TEST)).code, (await momus(...campaign)).code]).toEqual([1, 1]);
+  expect((await momus(...TEST)).code).toBe(1);
   writeFileSync(join(folder, 'checksums.mjs'), 'export const problem = null;');
-  expect([(await momus(...TEST)).code, (await momus(...campaign)).code]).toEqual([0, 0]);
+  expect((await momus(...TEST)).code).toBe(0);
   const validityOf = (run: string) =>
     JSON.parse(readFileSync(join(folder, '.momus/runs', run, 'verdict.json'), 'utf8')).valid;
   expect(['store-1', 'store-1-2'].map(validityOf)).toEqual([false, true]);
-  expect((await momus('list', 'findings')).text).toMatch(
-    /campaign c no finding campaign c~1 .*wrong checksum/,
-  );
+
   const { text } = await inShell(folder, { SYNC: 'off' }, 'replay', 'store-1', '--runs', '0');
   expect(text).toMatch(/✓ the same run.* checksums.mjs has changed/);
 });

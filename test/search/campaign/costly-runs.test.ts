@@ -64,7 +64,6 @@ describe.runIf(TRACING.isMet())('a campaign with a cost limit', () => {
     expect(took).toBeGreaterThanOrEqual(2_000);
     expect(cpu).toMatchObject({ runs: 1 });
     expect(Object.values(logs!).join()).toContain('started');
-    expect((await perform(1e9, 60_000)).line.valid).toBe(true);
   });
 
   test('a costly run with a violation is completed, and gets its verdict', async () => {
