@@ -96,7 +96,7 @@ test('final polls that wait for recovery do not lower the success rate', async (
 });
 
 test('a log whose polls are mostly empty is not stuck', async () => {
-  expect(await run('kafka', 1, { stuck: 'poll', error: 'withheld', from: 1, except: 6 })).toEqual(RECOVERED);
+  expect(await run('kafka', 1, { stuck: 'poll', error: 'withheld', from: 1, except: 12 })).toEqual(RECOVERED);
 });
 
 /** Runs a service with a rate limit. It gets stuck at the end of the workload. */
