@@ -11,7 +11,7 @@ import { registerHistory } from './histories/register-histories.ts';
 import { cpuSeconds } from './measuring.ts';
 
 /** The page of a history of so many events, by 50 clients on 10 registers, one of which lies. */
-export function pageOfEvents(events: number): string {
+function pageOfEvents(events: number): string {
   const shape = {
     operations: events / 2,
     keys: 10,

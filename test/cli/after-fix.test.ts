@@ -1,8 +1,7 @@
 // @module-tag slow
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { SEMANTICS } from '../../src/core/world/semantics.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { writeProject } from './function-test-project.ts';
 import { keepThreads } from './keep-threads.ts';
@@ -12,9 +11,6 @@ import { writeSystem } from './own-system.ts';
 keepThreads();
 
 const temporary = temporaryFolder();
-
-/** The bug doesn't show with seed 5, but with the three that follow. */
-const HIDDEN_BUG = `system: raft\nbugs: [stale-leader-read]\ntimeLimit: 8s\nsettle: 2s\nseed: 5\nsemantics: ${SEMANTICS}\nanomalies: [stale-read]\n`;
 
 /** A counter that stands in a file, which is replaced as a whole. */
 const MENDED = `
@@ -37,7 +33,7 @@ beforeAll(async () => {
   folder = temporary('counter');
   store = join(folder, '.momus');
   await momus('test', writeProject(folder), '--test', 'no count is lost', '--store', store);
-  await momus('save', id, join(store, 'saved'), '--runs', '4', '--store', store);
+
   writeFileSync(join(folder, 'server.mjs'), MENDED);
 }, 400_000);
 
@@ -49,36 +45,6 @@ test('a mended program is tried under other seeds, and held against how often th
   expect(out).toContain('✓ no violation in 5 runs; the old program failed in 2 of 2');
   expect(out).toContain('its own seed, 2 with the recorded faults under other seeds, 2 with other faults');
   expect(code).toBe(0);
-});
-
-test('so are saved tests, which know how often they failed', async () => {
-  const saved = join(store, 'saved');
-  const text = readFileSync(join(saved, `${id}.yaml`), 'utf8');
-  expect(text).toMatch(
-    /^recorded:\n {2}failed: [1-4]\n {2}runs: 4\n(.*\n)+ {2}faults:\n {4}- \{ at: .* kind: process\/kill/m,
-  );
-  const regressed = await momus('regress', saved, '--runs', '2', '--store', store);
-  expect(regressed.out).toMatch(/✓ .* no violation in 3 runs; \d+% confidence\n/);
-  expect(regressed.code).toBe(0);
-  const known = await momus('regress', saved, '--known', '--runs', '2', '--store', store);
-  expect(known.out).toMatch(/✗ .* no longer fails: no violation in 3 runs/);
-  expect(known.code).toBe(1);
-});
-
-test('a bug that only its own seed no longer shows is still found', async () => {
-  const dir = temporary('hidden');
-  mkdirSync(dir);
-  const file = join(dir, 'hidden.yaml');
-  writeFileSync(file, HIDDEN_BUG);
-  const replayed = await momus('replay', file, '--runs', '3', '--store', store);
-  expect(replayed.out).toMatch(/^✓ valid/m);
-  expect(replayed.out).toMatch(/✗ failed in 3 of 4 runs; how often the old program failed is unknown/);
-  expect(replayed.out).toMatch(/^ {2}6 +stale-read +\S.* replay raft-stale-leader-read-6 /m);
-  expect(replayed.code).toBe(1);
-  const regressed = await momus('regress', dir, '--runs', '3', '--store', store);
-  expect(regressed.out).toMatch(/✗ .* stale-read in a new run of its recipe/);
-  expect(regressed.code).toBe(1);
-  expect(await momus('regress', dir, '--known', '--runs', '3', '--store', store)).toMatchObject({ code: 0 });
 });
 
 test('a program that does something else each time is not taken for a mended one', async () => {

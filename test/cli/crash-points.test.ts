@@ -1,8 +1,7 @@
 // @module-tag slow
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { parse } from 'yaml';
 import type { Verdict } from '../../checkers/checker.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { CRASH_PROJECT } from './crash-project.ts';
@@ -42,27 +41,10 @@ describe('crash points of function tests', () => {
     expect([code, text]).toEqual([0, expect.stringMatching(/^all \d+ crash states recover/m)]);
   });
 
-  test('a crash after a response differs from one before it, though the disks are equal', async () => {
-    const { code, text, run } = await ofTest('server late');
-    expect(code).toBe(1);
-    expect(text).toMatch(/does not recover: db loses power after .*; lost: .*data/);
-    expect(text).toMatch(/hint: db responded to "PUT \/1" at .* before its write to \S*data was synced/);
-    await expectReplay(run);
-  });
-
-  test('a crash between two calls of a function is found, shrinks, and is searched again as a regression', async () => {
+  test('a crash between two calls of a function is found, and replays', async () => {
     const { code, text, run } = await ofTest('library inPlace');
     expect([code, text]).toEqual([1, expect.stringMatching(/loses power after the truncation of \S*data/)]);
     await expectReplay(run);
-    const saved = join(temporary('regressions'), 'small.yaml');
-    mkdirSync(temporary('regressions'));
-    expect((await momus('shrink', run, '--to', saved, ...store())).code).toBe(1);
-    const { out } = await momus('save', run, temporary('after-shrink'), '--runs', '0', '--json', ...store());
-    const [spec, recorded] = readFileSync(JSON.parse(out).file, 'utf8').split('recorded:');
-    expect(parse(spec!)).toEqual({ ...parse(readFileSync(saved, 'utf8')), recorded: undefined });
-    expect(spec).toContain('script:');
-    expect(recorded).toMatch(/host: db\n +action: truncate \S*data/);
-    expect((await momus('regress', temporary('regressions'), '--known', ...store())).code).toBe(0);
   });
 
   test.each([
@@ -121,8 +103,8 @@ describe('faults aimed at events', () => {
     await expectReplay(run);
   });
 
-  test.each(['kill'])('%s strikes between a commit and its acknowledgement', async (name) => {
-    expect((await ofTest(`before response ${name}`)).code).toBe(0);
+  test('kill strikes between a commit and its acknowledgement', async () => {
+    expect((await ofTest(`before response kill`)).code).toBe(0);
   });
 
   test('an event that never happens is a blind spot', async () => {

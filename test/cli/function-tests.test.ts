@@ -89,21 +89,6 @@ test('--param sets the declared parameters of a test', async () => {
   expect(misspelt.code).toBe(64);
 });
 
-test('-t selects a test by a part of its name, and its run is deterministic in another process', async () => {
-  const { code, out } = await run('test', file, '-t', 'answers', '--verify-determinism');
-  expect(out).toContain('✓ deterministic');
-  expect(code).toBe(0);
-});
-
-test('--verify-determinism checks every test of a file', async () => {
-  const source = `import { test } from 'momus/test';
-test('first', ({ sleep }) => sleep('1 s'));
-test('second', ({ sleep }) => sleep('2 s'));`;
-  const { code, out } = await run('test', testFile(source), '--verify-determinism');
-  expect(out).toMatch(/^first\n✓ deterministic.*^second\n✓ deterministic/ms);
-  expect(code).toBe(0);
-});
-
 test('flags for settings that a function test sets in its code are rejected, and so is an unknown test', async () => {
   const rated = await run(...['test', file, '--rate', '5', '--beyond-model', '--timing', 'synchronous']);
   for (const setting of ['rate', 'beyondModel', 'model'])

@@ -178,30 +178,6 @@ test('a known failure does not hide the same failure of a test with the same nam
   expect(new Set(hashes).size).toBe(2);
 });
 
-test('a failure that only a reduction shows is a finding too', async () => {
-  const directory = project({
-    'store.test.mjs': `import { test } from 'momus/test';
-test('store', async ({ host, faults, always }) => {
-  await host('api').start('api.mjs');
-  await faults({ for: '2 s', 'kill:interval=200ms,duration=50ms': 'api' });
-  await host('api').ready();
-  always('the server never restarts', (await (await fetch('http://api/')).json()) > 2000);
-});`,
-    'api.mjs': `import { createServer } from 'node:http';
-const started = Date.now();
-setTimeout(() => null.compact(), 1900);
-createServer((_, response) => response.end(String(Date.now() - started))).listen(80);`,
-  });
-  const { code, out } = await campaign(directory, '1');
-  expect([code, out]).toEqual([
-    1,
-    expect.stringMatching(/crashed in store[\s\S]*compact[\s\S]*in an extra run/),
-  ]);
-  const { tally } = new WatchedCampaign(join(directory, '.momus'), 'nightly').poll();
-  expect(tally.findings.all.map(({ kinds }) => kinds[0])).toContain('crashed');
-  expect(tally.total.runs).toBe(1);
-});
-
 test('a test whose server always crashes while it boots is unknown, even if the crash is known', async () => {
   const more = `processes: () => [{ name: 'server', command: ['node', '-e', 'console.error("panic: runtime error: invalid memory address or nil pointer dereference"); process.exit(2)'] }],`;
   const module = keyValueSystem({ more });

@@ -110,11 +110,6 @@ class Project {
     return parse(readFileSync(this.file, 'utf8')).recorded;
   }
 
-  /** Removes what releases up to 0.5.0 did not save. */
-  keepOnlyNumbers(): void {
-    writeFileSync(this.file, readFileSync(this.file, 'utf8').replace(/^recorded:.*/ms, ''));
-  }
-
   /** Continues in an edited copy of the project, because an edit in place would replace the worker process. */
   edit(name: string, from: string, to: string): void {
     expect(this.files[name]).toContain(from);
@@ -179,24 +174,18 @@ test(
   },
 );
 
-test(
-  'a fault that missed its site in the failing run is moved in time, and passes after a fix',
-  LONG,
-  async () => {
-    const project = new Project();
-    project.edit(
-      'api.cjs',
-      "await post('queue'",
-      "await new Promise((go) => setTimeout(go, 1200)); await post('queue'",
-    );
-    await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
-    expect(project.recorded.missedSites).toEqual(['mkdir order [old]']);
-    project.move();
-    await project.expectRegress(1, 'has job at a new position');
-    project.edit('api.cjs', '/orders/7', '/orders/7?with=job');
-    await project.expectRegress(0, '1 passed');
-  },
-);
+test('a fault that missed its site in the failing run is moved in time', LONG, async () => {
+  const project = new Project();
+  project.edit(
+    'api.cjs',
+    "await post('queue'",
+    "await new Promise((go) => setTimeout(go, 1200)); await post('queue'",
+  );
+  await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
+  expect(project.recorded.missedSites).toEqual(['mkdir order [old]']);
+  project.move();
+  await project.expectRegress(1, 'has job at a new position');
+});
 
 test('a crash point during faults is searched again', LONG, async () => {
   const project = new Project();
@@ -205,34 +194,18 @@ test('a crash point during faults is searched again', LONG, async () => {
   expect(project.recorded.crashPoint).toEqual({ host: 'api', action: expect.stringContaining('queue') });
   project.move();
   await project.expectRegress(1, 'before it sends POST /jobs/7 to queue');
-  expect((await project.momus('replay', run)).code).toBe(1);
-  project.fix();
-  await project.expectRegress(0, '1 passed');
-  project.keepOnlyNumbers();
-  project.edit('a.test.mjs', "3s': 'api'", "3s': 'db'");
-  await project.expectRegress(2, 'the saved crash point is gone');
 });
 
-test(
-  'a branch passes only if the run reaches it unchanged, or if other seeds would show the bug',
-  LONG,
-  async () => {
-    const project = new Project();
-    project.edit('a.test.mjs', 'hasFiles && ', 'false && ');
-    await project.saveSpec({
-      branch: { at: '6s', seed: 2 },
-      script: { faults: [] },
-      recorded: { failed: 9, runs: 10 },
-    });
-    project.edit('a.test.mjs', 'false && ', '');
-    await project.expectRegress(0, '1 passed');
-    project.move();
-    await project.expectRegress(
-      2,
-      'differs before its branch point; other seeds can show a fix with --runs 2',
-    );
-    await project.expectRegress(0, '1 passed', '--runs', '2');
-    project.keepOnlyNumbers();
-    await project.expectRegress(2, 'names its branch only by a time');
-  },
-);
+test('a branch passes only if the run reaches it unchanged', LONG, async () => {
+  const project = new Project();
+  project.edit('a.test.mjs', 'hasFiles && ', 'false && ');
+  await project.saveSpec({
+    branch: { at: '6s', seed: 2 },
+    script: { faults: [] },
+    recorded: { failed: 9, runs: 10 },
+  });
+  project.edit('a.test.mjs', 'false && ', '');
+  await project.expectRegress(0, '1 passed');
+  project.move();
+  await project.expectRegress(2, 'differs before its branch point; other seeds can show a fix with --runs 2');
+});

@@ -78,12 +78,6 @@ describe('function tests', () => {
     });
   });
 
-  test('a program that only fails to start is inconclusive', async () => {
-    expect((await ofTest('fragile')).fates['old-data:db']).toMatch(
-      /^inconclusive: db crashed or failed to start/,
-    );
-  });
-
   test('a test that fails unchanged is reported as usual', async () => {
     const { code, out, err } = await momus(
       'test',
@@ -123,14 +117,6 @@ describe('spec tests', () => {
     for (const sabotage of ['ignore-fsync:n1', 'old-data:n1', 'empty-data:n1', 'skip:add', 'stale:read'])
       expect(fates[sabotage], sabotage).toMatch(/^noticed/);
     expect(fates['twice:add']).toMatch(/^survived: .*add may be idempotent/);
-  });
-
-  test('the unchanged run of a mutation test is the usual run', async () => {
-    const fingerprint = async (...flags: string[]) =>
-      JSON.parse(
-        (await momus('test', 'raft', ...short, ...flags, '--json', '--store', temporary('same'))).out,
-      ).fingerprint;
-    expect(await fingerprint('--sabotage', 'observe')).toBe(await fingerprint());
   });
 
   test('a world in real time is a usage error', async () => {

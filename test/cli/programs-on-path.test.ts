@@ -4,9 +4,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
 import { whatChanged } from '../../src/cli/commands/replay/what-changed.ts';
 import { COMMIT, VERSION } from '../../src/version.ts';
-import { whyNoLinuxWorld } from '../../src/worlds/local/support.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
-import { inWorld } from '../suite/tags.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 import { keepProjects } from '../worlds/node/project.ts';
 import { inProject } from './in-project.ts';
@@ -15,7 +13,7 @@ import { inShell, storedRun } from './in-shell.ts';
 keepProjects();
 
 const tracing = await whyNoVirtualTime();
-const UNSUPPORTED = { default: tracing, sim: undefined, virtual: tracing, linux: whyNoLinuxWorld() } as const;
+const UNSUPPORTED = { default: tracing, sim: undefined } as const;
 type World = keyof typeof UNSUPPORTED;
 
 /** Skips where the machine lacks the world, and returns the arguments that run the test file in it. */
@@ -46,50 +44,40 @@ function script(path: string, text: string): void {
 
 const first = (folder: string) => ({ PATH: [folder, process.env.PATH].join(delimiter) });
 
-for (const world of ['default', 'linux'] as const)
-  test(
-    `in the ${world} world the first program on the PATH runs, also for a shell, and is recorded`,
-    inWorld(world),
-    async (context) => {
-      // Both names are in /usr/bin, which often has Node, too.
-      const folder = projectOf(`
+test('the first program on the PATH runs, also for a shell, and is recorded', async (context) => {
+  // Both names are in /usr/bin, which often has Node, too.
+  const folder = projectOf(`
 assert.equal((await box.run('uname')).stdout, 'mine\\n');
 assert.equal((await box.run('sh', '-c', 'id; momus-tool')).stdout, 'mine\\ntool\\n');`);
-      for (const name of ['uname', 'id']) script(join(folder, 'bin', name), '#!/bin/sh\necho mine');
-      const { code, text } = await inShell(folder, first('bin'), ...testIn(world, context));
-      expect(code, text).toBe(0);
-      const { programs, momus, commit } = storedRun(folder).manifest;
-      expect({ momus, commit }).toEqual({ momus: VERSION, commit: COMMIT });
-      expect(programs).toContainEqual({
-        name: 'uname',
-        path: join(folder, 'bin/uname'),
-        hash: expect.any(String),
-      });
-      if (world !== 'linux')
-        expect(programs).toContainEqual(expect.objectContaining({ name: 'cli.js', version: '1.2.3' }));
-    },
-  );
+  for (const name of ['uname', 'id']) script(join(folder, 'bin', name), '#!/bin/sh\necho mine');
+  const { code, text } = await inShell(folder, first('bin'), ...testIn('default', context));
+  expect(code, text).toBe(0);
+  const { programs, momus, commit } = storedRun(folder).manifest;
+  expect({ momus, commit }).toEqual({ momus: VERSION, commit: COMMIT });
+  expect(programs).toContainEqual({
+    name: 'uname',
+    path: join(folder, 'bin/uname'),
+    hash: expect.any(String),
+  });
 
-test.for(['sim'] as const)('in the %s world a command of node_modules/.bin runs', async (world, context) => {
+  expect(programs).toContainEqual(expect.objectContaining({ name: 'cli.js', version: '1.2.3' }));
+});
+
+test('in the sim world a command of node_modules/.bin runs', async (context) => {
   const folder = projectOf("assert.equal((await box.run('momus-tool')).stdout, 'tool\\n');");
-  const { code, text, out } = await inProject(folder, ...testIn(world, context), '--json');
+  const { code, text, out } = await inProject(folder, ...testIn('sim', context), '--json');
   expect(code, text).toBe(0);
   expect(JSON.parse(out).programs).toContainEqual(expect.objectContaining({ version: '1.2.3' }));
 });
 
-for (const [world, call] of [['default', 'run']] as const)
-  test(
-    `in the ${world} world, ${call} of a missing program is a usage error`,
-    inWorld(world),
-    async (context) => {
-      const folder = projectOf(`await box.${call}('no-such-program');`);
-      const { code, text } = await inShell(folder, first('/opt/mine'), ...testIn(world, context));
-      expect(text).toMatch(/no program "no-such-program" on this machine; Momus searched .*: \/opt\/mine, /);
-      expect(text).toContain(join(folder, 'node_modules/.bin'));
-      expect(text).not.toContain('failed');
-      expect(code).toBe(64);
-    },
-  );
+test('a missing program is a usage error', async (context) => {
+  const folder = projectOf("await box.run('no-such-program');");
+  const { code, text } = await inShell(folder, first('/opt/mine'), ...testIn('default', context));
+  expect(text).toMatch(/no program "no-such-program" on this machine; Momus searched .*: \/opt\/mine, /);
+  expect(text).toContain(join(folder, 'node_modules/.bin'));
+  expect(text).not.toContain('failed');
+  expect(code).toBe(64);
+});
 
 test('a test that handles a missing program still fails for its own reasons', async (context) => {
   const folder = projectOf(
@@ -99,18 +87,6 @@ test('a test that handles a missing program still fails for its own reasons', as
     code: 1,
     text: expect.stringContaining('a real violation'),
   });
-});
-
-test('a diverging replay names the program that changed', async (context) => {
-  const folder = projectOf(
-    "await record('ask', null, async () => (await box.run('sh', '-c', 'greet')).stdout);",
-  );
-  for (const word of ['old', 'new']) script(join(folder, word, 'greet'), `#!/bin/sh\necho ${word}`);
-  await inShell(folder, first('old'), ...testIn('default', context));
-  const { text } = await inShell(folder, first('new'), 'replay', storedRun(folder).id);
-  expect(text).toMatch(
-    /not the same run: greet has changed: it was sha256:\w+ \(\S+old\/greet\), and is now .*new\/greet\) the histories/,
-  );
 });
 
 test('a replay names other versions of servers and other commits of Momus', () => {

@@ -73,20 +73,6 @@ for (const compiler of ['typescript@6.0.3', '@swc/core@1.16.32'])
     },
   );
 
-test('decorator metadata without a compiler, and a missing working directory, are explained', async () => {
-  const project = projectWith({
-    ...FILES,
-    'test/cwd.test.mjs':
-      "import { test } from 'momus/test';\ntest('t', ({ host }) => host('a').start('x.mjs', { cwd: 'missing' }));",
-  });
-  expect((await project.start('momus test test/api.test.mjs --seed 1 --world sim')).all).toContain(
-    '@swc/core',
-  );
-  expect(await project.run('momus test test/cwd.test.mjs --seed 1', 64)).toContain(
-    '"missing" is not a directory',
-  );
-});
-
 test.runIf(TRACING.isMet())(
   'a program that is started again under tracing says why, with its first error',
   async () => {

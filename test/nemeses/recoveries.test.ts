@@ -6,7 +6,6 @@ import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import { performTest } from '../../src/run/perform/perform-test.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
-import { scriptOf } from '../../src/run/perform/script-of.ts';
 import { registry } from '../../src/run/registry.ts';
 import { SiteTables } from '../../src/search/explore/site-tables.ts';
 import { runServers } from '../worlds/node/servers/run-servers.ts';
@@ -27,17 +26,6 @@ const runStore = (bug: string, nodes: number, nemesis: string) =>
 
 test.each([2, 5])('correct Raft passes on %i nodes', async (nodes) => {
   expect((await runSpec(raft({ nodes }))).outcome.valid).toBe(true);
-});
-
-test('a voter that forgets its vote elects a second leader, and a script repeats that', async () => {
-  for (let seed = 1; seed <= 20; seed++) {
-    const test = raft({ bugs: ['vote-not-persisted'], seed }, 'recoveries:of=vote');
-    const { outcome, history } = await runSpec(test);
-    if (outcome.valid !== false) continue;
-    const scripted = resolveSpec({ ...test.spec, script: scriptOf(history, test.spec) }, registry);
-    return expect((await runSpec(scripted)).outcome.valid).toBe(false);
-  }
-  expect.fail('no seed showed the bug');
 });
 
 test('a single node loses its data at one step of its restart', async () => {

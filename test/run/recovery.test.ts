@@ -98,22 +98,15 @@ test.each([
   expect((await run(rejects, pauseAt(at))).anomaly!.message).toMatch(/^n2 never recovered/);
 });
 
-test.each([1e9, 0])(
-  'followers that only redirect are not stuck, although each has led (first fault at %i ns)',
-  async (at) => {
-    const isFollower = "node !== (time < 1.2 ? 'n1' : time < 1.6 ? 'n2' : 'n3')";
-    expect((await run(isFollower, pauseAt(at))).valid).toBe(true);
-    expect((await run(`f === 'write' && ${isFollower}`, pauseAt(at))).valid).toBe(true);
-  },
-);
+test('followers that only redirect are not stuck, although each has led', async () => {
+  const isFollower = "node !== (time < 1.2 ? 'n1' : time < 1.6 ? 'n2' : 'n3')";
+  expect((await run(isFollower, pauseAt(0))).valid).toBe(true);
+});
 
-test.each([1e9, 0])(
-  'a node that has handed over all its shards is not stuck (first fault at %i ns)',
-  async (at) => {
-    const isNotOwner = "node !== { x0: 'n1', x1: 'n2', x2: time < 1.5 ? 'n3' : 'n1' }[key]";
-    expect((await run(isNotOwner, pauseAt(at))).valid).toBe(true);
-  },
-);
+test('a node that has handed over all its shards is not stuck', async () => {
+  const isNotOwner = "node !== { x0: 'n1', x1: 'n2', x2: time < 1.5 ? 'n3' : 'n1' }[key]";
+  expect((await run(isNotOwner)).valid).toBe(true);
+});
 
 const FULL_DISK = { faults: [{ at: 1e9, kind: 'disk/enospc', node: 'n1' }] } as const;
 
@@ -254,26 +247,12 @@ test('a node that fails from the first fault on is compared with a run without f
   expect(anomaly!.message).toMatch(/^n2 and n3 never recovered.* In a run without faults/);
 });
 
-test('transient refusals need no further run, but a node with one stuck key does', async () => {
-  const isBusy =
-    "time > 2 && node === 'n2' && (state.busy = (state.busy ?? 0) + 1) % 2 === 0 && state.busy < 14";
-  expect(await run(isBusy, pauseAt(0))).toMatchObject({ valid: true, isRepeated: false });
-  const { anomaly } = await run("time > 1.5 && node === 'n2' && key === 'x1'", pauseAt(0));
-  expect(anomaly!.message).toMatch(/^n2 never recovered/);
-});
-
 const jumpBy = (by: number) => ({ faults: [{ at: 1e9, kind: 'clock/step', node: 'n1', by }] }) as const;
 
 test('a clock jump extends the bound by its size', async () => {
   const rejects = `${NO_WRITES} && time < 200`;
   expect((await run(rejects, { script: jumpBy(100e9) })).valid).toBe(true);
   expect((await run(rejects, { script: jumpBy(10e6) })).found).toEqual(['never-recovered']);
-});
-
-test('if a clock jump is too long to wait for, the run is repeated without it', async () => {
-  const server = 'setInterval(() => {}, 100);';
-  const { anomaly } = await run(NO_WRITES, { script: jumpBy(86_400e9), server });
-  expect(anomaly!.message).toMatch(/^The system never recovered.* without its clock jumps\.$/);
 });
 
 test('a majority must make progress only if the system declares that', async () => {

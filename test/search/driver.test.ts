@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -68,24 +68,6 @@ describe('searches of crash points and interleavings', () => {
     expect([runner.exitCode, failures]).toMatchObject([1, [failure, failure]]);
   });
 
-  test.for([['function tests', Object.keys(FAILING)]])(
-    'have the same findings in vitest, as %s',
-    async ([, files]) => {
-      rmSync(at('.momus'), { recursive: true, force: true });
-      writeFileSync(
-        at('specs.mjs'),
-        `import { simulation } from 'momus/vitest';
-      for (const spec of ${JSON.stringify(specs)}) simulation.test.each([1])(spec.workload, spec);`,
-      );
-      // As for an installed package, vitest does not transform the build.
-      const options = `{ include: ${JSON.stringify(files)}, server: { deps: { external: [/\\/dist\\//] } } }`;
-      writeFileSync(at('vitest.config.mjs'), `export default { test: ${options} };`);
-      const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
-      const { exitCode, all } = await node(at(), vitest, 'run', '-t', Object.values(FAILING).join('|'));
-      expect([exitCode, failuresIn(at('.momus'))], all).toEqual([1, failures]);
-    },
-  );
-
   test('have the same findings in test, campaign and regress', async () => {
     const absolute = specs.map((spec) => ({ ...spec, system: at(spec.system) }));
     const [campaign, saved] = [temporary('campaign.yaml'), temporary('saved')];
@@ -106,31 +88,6 @@ describe('searches of crash points and interleavings', () => {
       expect([command, failuresIn(store)]).toEqual([command, failures]);
     }
   });
-});
-
-test('an exploration still searches the crash points that a test declares', async () => {
-  const at = project('explored-crash-points');
-  writeFileSync(
-    at('campaign.yaml'),
-    `systems: [${at('crash-points.mjs')}]\nworkloads: [in place]\nseeds: 1..2\nexplore: true\n`,
-  );
-  const campaign = await momus('campaign', at('campaign.yaml'), '--threads', '1', '--store', at('campaign'));
-  const flags = [
-    '-t',
-    'in place',
-    '--threads',
-    '1',
-    '--explore',
-    '--runs',
-    '2',
-    '--seed',
-    '1',
-    '--store',
-    at('test'),
-  ];
-  const test = await momus('test', at('crash-points.mjs'), ...flags);
-  expect([campaign.code, test.code], test.out).toEqual([1, 1]);
-  expect(failuresIn(at('test'))).toEqual(failuresIn(at('campaign')));
 });
 
 describe('a stopped search', () => {

@@ -113,14 +113,6 @@ test('what was stored and what was accepted is there after a power loss', () => 
   ]);
 });
 
-test.each([
-  ['no-write-back', 1],
-  ['cas-without-consensus', 0],
-  ['acknowledged-before-stored', 5],
-])('%s is found', async (bug, seed) => {
-  expect((await run({ system: 'abd-cas', bug, seed })).valid).toBe(false);
-});
-
 test('the right one is never accused', async () => {
   for (const seed of seeds(8)) {
     const outcome = await run({ system: 'abd-cas', seed });

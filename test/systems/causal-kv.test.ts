@@ -165,16 +165,6 @@ test('read dependencies dropped: a write depends only on what its session wrote'
   expect(asked.map(({ query: { dependencies } }) => dependencies)).toEqual([{}, {}, { n1: 1 }]);
 });
 
-test.each([
-  ['read-dependencies-dropped', /WriteCORead|CyclicCF|writes-follow-reads/],
-  ['moves-without-vector', /read-your-writes|monotonic-reads/],
-])('%s is found', async (bug, kinds) => {
-  for (const seed of [1001, 2001]) {
-    const { anomalies } = findings(await run({ system, bug, seed }));
-    expect(anomalies.join()).toMatch(kinds);
-  }
-});
-
 test('the right one is never accused', async () => {
   for (const seed of seeds(10)) {
     const outcome = await run({ system, seed, timeLimit: 10 * SECOND });

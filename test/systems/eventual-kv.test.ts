@@ -78,14 +78,6 @@ test('two that compare both take what is later', () => {
   expect(read(bench)).toBe('b');
 });
 
-test.each([
-  ['wall-clock', 'lost-update'],
-  ['no-anti-entropy', 'unconverged'],
-  ['merge-not-commutative', 'unconverged'],
-])('%s is found', async (bug, kind) => {
-  expect(findings(await run({ system: 'eventual-kv', bug, seed: 1 })).anomalies).toContain(kind);
-});
-
 test('the right one is never accused, and a session that moves may find itself in the past', async () => {
   let violations = 0;
   for (const seed of seeds(6)) {

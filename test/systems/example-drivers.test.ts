@@ -94,13 +94,12 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
     await expect(runWith(client)).rejects.toThrow(message);
   });
 
-  test.each([[shell('cat > /dev/null'), 'flush its output']])(
-    'the verdict explains why %s never succeeds',
-    async (client, text) => {
-      const { outcome } = await runWith(client);
-      expect(outcome.verdicts.find(({ checker }) => checker === 'successes')!.reason).toContain(text);
-    },
-  );
+  test('the verdict explains why a driver that does not respond never succeeds', async () => {
+    const { outcome } = await runWith(shell('cat > /dev/null'));
+    expect(outcome.verdicts.find(({ checker }) => checker === 'successes')!.reason).toContain(
+      'flush its output',
+    );
+  });
 });
 
 test.runIf(

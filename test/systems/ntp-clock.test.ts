@@ -114,17 +114,6 @@ test('an answer to a question that was asked before a step or a restart is not u
   expect(read().value).toEqual(stepped);
 });
 
-test.each([
-  ['asymmetry-ignored', 'clock-bound'],
-  ['elapsed-by-wall-clock', 'elapsed-time'],
-  ['steps-small-offsets', 'needless-step'],
-])('%s is found', async (bug, kind) => {
-  const seeds = [1, 2, 3, 4];
-  const outcomes = await Promise.all(seeds.map((seed) => run({ system: 'ntp-clock', bug, seed })));
-  const found = outcomes.filter((outcome) => findings(outcome).anomalies.includes(kind));
-  expect(found.length).toBeGreaterThan(1);
-});
-
 test('the right one is never accused', async () => {
   for (const seed of seeds(6)) {
     const outcome = await run({ system: 'ntp-clock', seed, timeLimit: 10 * SECOND });

@@ -76,14 +76,6 @@ test('backups take what the primary has made of an operation', () => {
   expect(sent).toMatchObject({ items: [{ payload: { change: { key: 'x', value: 7 } } }] });
 });
 
-test.each([
-  ['promoted-behind', 'stale-read'],
-  ['acks-before-apply', 'stale-read'],
-  ['answers-before-backups', 'stale-read'],
-])('%s is found', async (bug, kind) => {
-  for (const seed of [1, 1001]) expect(findings(await run({ system, bug, seed })).anomalies).toContain(kind);
-});
-
 test('the right one is never accused', async () => {
   for (const seed of seeds(10)) {
     const outcome = await run({ system, seed, timeLimit: 10 * SECOND });

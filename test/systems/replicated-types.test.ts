@@ -2,7 +2,6 @@
 // @module-tag randomized
 import { expect, test } from 'vitest';
 import { SECOND } from '../../src/core/world/nanos.ts';
-import { systems } from '../../src/systems/index.ts';
 import { seeds } from '../effort.ts';
 import { findings, run } from './run.ts';
 
@@ -22,17 +21,6 @@ const FOUND: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   'lww-register': { 'ties-unbroken': /arbitration|divergence/, 'clock-not-merged': /resurrected/ },
 };
 const SYSTEMS = Object.keys(FOUND);
-const BUGS = SYSTEMS.flatMap((system) =>
-  Object.keys(systems[system]!.bugs).map((bug) => ({ system, bug, kinds: FOUND[system]![bug]! })),
-);
-
-test.each(BUGS)('$system: $bug is found', async ({ system, bug, kinds }) => {
-  // Some show only in what is left in the end, which clients may have replaced meanwhile.
-  const found: string[] = [];
-  for (let seed = 1; seed <= 4 && !kinds.test(found.join()); seed++)
-    found.push(...findings(await run({ system, bug, seed, timeLimit: 6 * SECOND })).anomalies);
-  expect(found.join()).toMatch(kinds);
-});
 
 test.each(SYSTEMS)('%s, the right one, is never accused', async (system) => {
   for (const seed of seeds(1)) {

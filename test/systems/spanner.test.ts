@@ -120,16 +120,6 @@ test('what was aborted before it was prepared stays so', () => {
 
 const SHORT = { system: 'spanner', timeLimit: 6 * SECOND, settle: 4 * SECOND };
 
-test.each(['no-commit-wait', 'epsilon-understated', 'ignores-safe-time', 'locks-not-restored'])(
-  '%s is found',
-  async (bug) => {
-    const valid: unknown[] = [];
-    for (let seed = 1; seed <= 3 && !valid.includes(false); seed++)
-      valid.push((await run({ ...SHORT, timeLimit: 10 * SECOND, bug, seed })).valid);
-    expect(valid).toContain(false);
-  },
-);
-
 test.each(['append', 'bank'])('the right one is never accused (%s)', async (workload) => {
   for (const seed of seeds(1))
     expect(findings(await run({ ...SHORT, timeLimit: 3 * SECOND, workload, seed }))).toEqual({

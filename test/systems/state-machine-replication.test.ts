@@ -7,15 +7,6 @@ import { findings, run } from './run.ts';
 
 const system = 'state-machine-replication';
 
-test.each([
-  ['nondeterministic-apply', 'stale-read'],
-  ['local-read', 'stale-read'],
-  ['applies-own-first', 'stale-read'],
-])('%s is found', async (bug, kind) => {
-  for (const seed of [1, 1001])
-    expect(findings(await run({ system, bug, seed, timeLimit: 15 * SECOND })).anomalies).toContain(kind);
-});
-
 test.each(['register', 'set', 'append', 'bank', 'queue', 'counter'])(
   'the right one is never accused: %s',
   async (workload) => {

@@ -113,11 +113,12 @@ test('without an engine, emulators replace the servers', async () => {
   expect((await momus('test', 'db.test.mjs')).stderr).toContain('emulators run instead');
 });
 
-test.each<[string, Behaviour, number, string]>([
-  ['dies', { ends: 'engine' }, 70, 'the container stopped before the command finished'],
-])('an engine that %s gives no verdict', async (_, behaviour, code, words) => {
-  const { exitCode, stderr } = await project(behaviour).momus('test', 'etcd');
-  expect([exitCode, stderr]).toEqual([code, expect.stringContaining(words)]);
+test('an engine that dies gives no verdict', async () => {
+  const { exitCode, stderr } = await project({ ends: 'engine' }).momus('test', 'etcd');
+  expect([exitCode, stderr]).toEqual([
+    70,
+    expect.stringContaining('the container stopped before the command finished'),
+  ]);
 });
 
 test('the debugger of a container is offered on the loopback interface only', async () => {

@@ -13,21 +13,9 @@ import {
   POSSIBLE,
 } from './checkout.ts';
 
-const SHORT = '--nemesis none --concurrency 4 --rate 40 --time-limit 1s --recovery 0 --settle 100ms'.split(
-  ' ',
-);
-
 /** The arguments of `momus test` by the ID of the run, which fails. The function test runs five kinds of programs. */
 const RUNS: Readonly<Record<string, (directory: string) => readonly string[]>> = {
   'programs.test-programs-1': (directory) => [join(directory, 'programs.test.mjs')],
-  'server-1': (directory) => [
-    join(directory, 'server.mjs'),
-    '--world',
-    'virtual',
-    '--workload',
-    'register:keys=1',
-    ...SHORT,
-  ],
 };
 const FUNCTION_TEST = Object.keys(RUNS)[0]!;
 

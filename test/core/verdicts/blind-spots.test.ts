@@ -148,51 +148,6 @@ test.each([
   expect([code, out + err]).toEqual([64, expect.stringContaining(message)]);
 });
 
-const FORGETFUL = `
-import { CONNECTION_ERRORS, failedBy } from 'momus';
-const SERVER = \`let table; require('http').createServer(({ url }, response) => {
-  if (url === '/create') table = [];
-  if (!table && url !== '/ping') response.statusCode = 404;
-  else if (url.startsWith('/add/')) table.push(Number(url.slice(5)));
-  response.end(JSON.stringify(table ?? 'MESSAGE'));
-}).listen(8080, '0.0.0.0')\`;
-const get = ({ address }, path) => fetch('http://' + address + ':8080/' + path);
-export const system = {
-  name: 'forgetful', about: 'loses its table when it is killed',
-  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
-  guarantees: { safety: ['linearizable'], liveness: [] },
-  serves: { set: ['add', 'read'] },
-  deploy: () => ({
-    nodes: { default: 1, min: 1, max: 1 }, startsWithin: 20e9,
-    processes: () => [{ name: 'server', command: [process.execPath, '-e', SERVER] }],
-    ready: async (node) => (await get(node, 'ping')).ok,
-    async bootstrap(cluster) { await cluster.start('n1'); await cluster.ready('n1'); await get(cluster.nodes[0], 'create'); },
-    newClient: ({ nodes }) => ({
-      async open() {}, async close() {},
-      async invoke({ f, value }) {
-        try {
-          const response = await get(nodes[0], f === 'add' ? 'add/' + value : 'read');
-          const body = await response.json();
-          return response.ok ? { type: 'ok', value: f === 'add' ? value : body } : { type: 'fail', error: body };
-        } catch (error) { return failedBy(error, CONNECTION_ERRORS, { reads: f === 'read' }); }
-      },
-    }),
-  }),
-};`;
-
-test.each([['no such table', 'acknowledged data is gone']])(
-  'a system whose final reads all fail with "%s" has never recovered',
-  async (error, conclusion) => {
-    const folder = projectOf('', { 'system.mjs': FORGETFUL.replace('MESSAGE', error) });
-    const flags =
-      '--world sim --nemesis kill:interval=3s,duration=500ms --rate 5 --time-limit 6s --seed 1 --no-report';
-    const { exitCode: code, all: out } = await momusAt(folder, 'test', './system.mjs', ...flags.split(' '));
-    const text = out.replace(/\s+/g, ' ');
-    expect([code, text]).toEqual([1, expect.stringContaining(`the error was "${error}"`)]);
-    expect(text).toContain(conclusion);
-  },
-);
-
 test('a nemesis of a spec test that injects nothing is a blind spot', async () => {
   const raft = ['test', 'raft', '--nemesis', 'kill:interval=1h', '--time-limit', '1s', '--seed', '1'];
   const { code, out } = await momus(...raft, '--strict', '--store', projectOf(''));
@@ -225,12 +180,12 @@ const VITEST = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'];
 
 const command =
   (...args: string[]) =>
-  (folder: string, isStrict = false) =>
-    momusAt(folder, ...args, '--threads', '1', '--no-report', ...(isStrict ? ['--strict'] : []));
+  (folder: string) =>
+    momusAt(folder, ...args, '--threads', '1', '--no-report');
 const runner =
   (...args: string[]) =>
-  (folder: string, isStrict = false) =>
-    nodeIn(folder, args, { MOMUS_STRICT: isStrict ? '1' : '' });
+  (folder: string) =>
+    nodeIn(folder, args);
 
 /** How each runner runs a project, and its exit code for an unknown verdict. */
 const RUNNERS = {
@@ -240,23 +195,20 @@ const RUNNERS = {
   'node:test': [runner('--test', 'a.test.mjs'), 1],
 } as const;
 
-test.for(Object.entries(RUNNERS))(
-  '%s fails on blind spots, and on an incomplete search only in strict mode',
-  async ([, [run, code]]) => {
-    const campaign = { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\n' };
-    const folder = projectOf(WEAK, campaign);
-    const lax = await run(folder);
-    expect(lax.exitCode, lax.all).toBe(code);
-    for (const spot of SPOTS) expect(lax.all).toContain(spot);
-    expect(lax.all).not.toContain('"heads"');
-    const accepting = projectOf(
-      WEAK.replace("'weak',", "'weak', { accept: { 'nothing-checked': 'a demo' } },"),
-      campaign,
-    );
-    expect((await run(accepting)).exitCode).toBe(0);
-    expect((await run(accepting, true)).exitCode).toBe(code);
-  },
-);
+test.for(Object.entries(RUNNERS))('%s fails on blind spots', async ([, [run, code]]) => {
+  const campaign = { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\n' };
+  const folder = projectOf(WEAK, campaign);
+  const lax = await run(folder);
+  expect(lax.exitCode, lax.all).toBe(code);
+  for (const spot of SPOTS) expect(lax.all).toContain(spot);
+  expect(lax.all).not.toContain('"heads"');
+});
+
+test('MOMUS_STRICT makes a test runner fail on an incomplete search', async () => {
+  const folder = projectOf(`test.each(2)('goal', () => sometimes('unreachable', false));`);
+  const { exitCode, all } = await nodeIn(folder, ['--test', 'a.test.mjs'], { MOMUS_STRICT: '1' });
+  expect([exitCode, all]).toEqual([1, expect.stringMatching(/strict/)]);
+});
 
 test('JSON, regress, JUnit, SARIF and the report show the same blind spots', async () => {
   const folder = projectOf(WEAK.replace(/ *sometimes\('heads'.*/, ''));

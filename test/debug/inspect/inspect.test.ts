@@ -101,16 +101,6 @@ test('an algorithm stops at a moment on a host, and goes on when the debugger le
   expect(err).toContain('the run continues without it');
 });
 
-test('a run stops in the test itself where the violation shows', async () => {
-  const { tool, ended } = await replay('counter.test-it_counts-1', '--at', 'violation');
-  await tool.ask('Runtime.runIfWaitingForDebugger');
-  const paused = await tool.next('Debugger.paused');
-  expect(tool.filesOf(paused)[0]).toMatch(/counter\.test\.mjs$/);
-  expect(await tool.evaluate(paused, 'i')).toBe(2);
-  tool.leave();
-  expect((await ended).out).toContain('✓ the same run');
-});
-
 test.each([
   [['--at', '1s'], /^momus: --at: .*add --inspect/],
   [

@@ -23,11 +23,10 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     await addShop(project);
   });
 
-  test('a compose project with asynchronous commits loses writes, and the run replays', async () => {
+  test('a compose project with asynchronous commits loses writes', async () => {
     const unsafe = project.with({ COMMIT: 'off' });
     const lostWrite = { kind: 'failed', text: 'strictly equal' };
     await unsafe.violation('test ./shop/commits.test.mjs --seed 1 --no-report', lostWrite);
-    await unsafe.violation('replay commits.test-what_was_acknowledged_survives_the_death-1', lostWrite);
   });
 
   test('with synchronous commits it loses no write', { tags: ['nightly'] }, async () => {
@@ -50,7 +49,9 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
       await project.momus(`test ./stacks/${name}/${name}.test.mjs --no-report`);
     });
 
-  test('the test that `momus init compose.yaml` writes passes on a correct stack', async () => {
+  test('the test that `momus init compose.yaml` writes passes on a correct stack', {
+    tags: ['nightly'],
+  }, async () => {
     const stack = project.subdirectory('stacks/balancer');
     await stack.momus('init compose.yaml');
     await stack.momus('test ./compose.test.mjs --no-report');

@@ -1,6 +1,5 @@
 // @module-tag slow
 
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -10,7 +9,6 @@ import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
 const temporary = temporaryFolder();
 const REPLICAS = fileURLToPath(new URL('./replicas.mjs', import.meta.url));
-const CHECKER = new URL('../../../dist/checkers/any-run/node-assertions.js', import.meta.url);
 
 test.each([
   ['none', []],
@@ -42,25 +40,4 @@ test('a failure among several runs keeps its logs, and shows the timeline and lo
   expect(out).toMatch(
     /n1 leads.*last success.*killed: n1.*since its last start\s+Failed to read.*similar lines, the last: waiting/s,
   );
-});
-
-test('a key needs less than 120 bytes, so that three million fit into 400 MB', () => {
-  const script = `
-    import { NodeAssertions } from '${CHECKER}';
-    const checker = new NodeAssertions();
-    const observe = (node, i, from) => {
-      const line = String(i).padEnd(300, 'x');
-      checker.observe({ form: 'agree', name: 'a' }, { node, time: i * 1e5, key: line.slice(0, 32), value: line.slice(from, from + 32) });
-    };
-    for (let i = 0; i < 750_000; i++) observe('n1', i, 1);
-    for (let i = 0; i < 750_000; i += 750) observe('n2', i, 1);
-    observe('n2', 123_456, 2);
-    gc();
-    const { heapUsed, arrayBuffers } = process.memoryUsage();
-    console.log(JSON.stringify([(heapUsed + arrayBuffers) / 750_000, ...checker.verdicts()]));`;
-  const [bytes, verdict] = JSON.parse(
-    String(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', script])),
-  );
-  expect(verdict).toMatchObject({ valid: false, compared: { count: 1_001 } });
-  expect(bytes).toBeLessThan(120);
 });

@@ -40,25 +40,22 @@ test.each([
   },
 );
 
-test.each([1])(
-  'a register is read before a write can hide its loss in a procedure (seed %i)',
-  async (seed) => {
-    const input = {
-      system: STORE.replace('store.mjs', 'registers.mjs'),
-      seed,
-      nodes: 1,
-      rate: 50,
-      timeLimit: 2e9,
-      workloadParameters: { reads: 0.1, cas: 0, deletes: 0 },
-      script: {
-        faults: [{ at: 1e9, kind: 'maintenance/procedure', operation: 'move', node: 'n1' } as const],
-      },
-    };
-    const [correct, lossy] = [await runStore('', input, 'move'), await runStore('', input, 'lossy move')];
-    expect([correct.outcome.valid, lossy.outcome.valid]).toEqual([true, false]);
-    expect(correct.blindSpots).not.toContain('overwritten');
-  },
-);
+test('a register is read before a write can hide its loss in a procedure ', async () => {
+  const input = {
+    system: STORE.replace('store.mjs', 'registers.mjs'),
+    seed: 1,
+    nodes: 1,
+    rate: 50,
+    timeLimit: 2e9,
+    workloadParameters: { reads: 0.1, cas: 0, deletes: 0 },
+    script: {
+      faults: [{ at: 1e9, kind: 'maintenance/procedure', operation: 'move', node: 'n1' } as const],
+    },
+  };
+  const [correct, lossy] = [await runStore('', input, 'move'), await runStore('', input, 'lossy move')];
+  expect([correct.outcome.valid, lossy.outcome.valid]).toEqual([true, false]);
+  expect(correct.blindSpots).not.toContain('overwritten');
+});
 
 test('under eventual consistency, a register that a procedure has lost is not overwritten', async () => {
   const input = {

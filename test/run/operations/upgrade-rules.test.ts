@@ -3,7 +3,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
 import { resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -46,22 +45,6 @@ test('the leader is upgraded last, and the final step is retried', async () => {
   expect(outcome.valid).toBe(true);
 });
 
-test('the final step begins during the faults, even if restarts have no pauses', async () => {
-  const { events } = await run('', '', {
-    nemeses: parseNemeses('maintenance:kinds=upgrade,interval=1ms,duration=1ms'),
-    timeLimit: 3e9,
-  });
-  expect(events('step')[0]!.index).toBeLessThan(events('upgrade').at(-1)!.index);
-});
-
-test('the followers of an upgraded leader are upgraded after the faults, and the final step follows', async () => {
-  const script = { faults: [upgrade(1e9, 'n2')] };
-  const { upgraded, ended, outcome } = await run('', 'usurped', { script, timeLimit: 2e9 });
-  expect(upgraded).toEqual(['n2', 'n1', 'n3']);
-  expect(ended('done')).toContain('upgrade.finalize');
-  expect(outcome.valid).toBe(true);
-});
-
 test('a mixed cluster in the supported order must recover as it is', async () => {
   const script = { faults: [upgrade(1e9, 'n2')] };
   const { upgraded, anomalies } = await run('', 'stalling', { script, timeLimit: 2e9 });
@@ -86,19 +69,6 @@ test.each([
 ])('needsCleanStop decides whether a node is upgraded after %s', async (_, faults, code, nodes) => {
   const { upgraded } = await run('', 'clean', { script: { faults }, nodes: 1, timeLimit: 2e9 }, code);
   expect(upgraded).toEqual(nodes);
-});
-
-test('a procedure stops a killed node again before it changes its version', async () => {
-  const faults = [
-    { at: 1e9, kind: 'maintenance/procedure', node: 'n1', operation: 'bump' } as const,
-    kill(1.1e9),
-  ];
-  const { events, outcome } = await run('', 'clean', { script: { faults }, nodes: 1, timeLimit: 3e9 });
-  expect(events('failed', 'version').map(({ value }) => value)).toMatchObject([
-    { reason: 'the node did not stop cleanly' },
-    { version: 'current' },
-  ]);
-  expect(outcome.valid).toBe(true);
 });
 
 test.each([

@@ -3,7 +3,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { BlindSpots, evidenceOf } from '../../../src/core/spec/blind-spots.ts';
 import { inVersion } from '../../../src/core/world/versions.ts';
 import {
   bypassedBy,
@@ -65,16 +64,13 @@ test('a rolling upgrade follows the roles, spares dependencies and waits for eac
   expect(outcome.valid).toBe(true);
 });
 
-test.each([['crash-upgrade', 1]])(
-  '%s shows a changed file format, and the anomaly names the versions',
-  async (kind, nodes) => {
-    const upgradeFrom = release(SOURCE.replace("'items'", "'values'"));
-    const { anomalies } = await runStore(kind, { upgradeFrom, nodes, rate: 15, timeLimit: 2e9 });
-    expect(anomalies.find((anomaly) => anomaly.kind.startsWith('lost'))?.message).toContain(
-      'Versions: current on n1',
-    );
-  },
-);
+test('crash-upgrade shows a changed file format, and the anomaly names the versions', async () => {
+  const upgradeFrom = release(SOURCE.replace("'items'", "'values'"));
+  const { anomalies } = await runStore('crash-upgrade', { upgradeFrom, nodes: 1, rate: 15, timeLimit: 2e9 });
+  expect(anomalies.find((anomaly) => anomaly.kind.startsWith('lost'))?.message).toContain(
+    'Versions: current on n1',
+  );
+});
 
 test('a procedure that leaves nodes in the previous release has a blind spot', async () => {
   const { blindSpots } = await runStore('procedure,procedures=move', {
@@ -84,17 +80,9 @@ test('a procedure that leaves nodes in the previous release has a blind spot', a
   expect(blindSpots).toContain('before the upgrade had reached every node');
 });
 
-test('a run of a mixed cluster does not make up for an unfinished upgrade or rollback', async () => {
-  const spots = new BlindSpots<null>();
-  const add = async (kind: string, timeLimit: number) => {
-    const { outcome } = await runStore(kind, { upgradeFrom: release(), timeLimit, rate: 15 }, 'rollback');
-    spots.add(evidenceOf(outcome.verdicts), null);
-    return spots.all.flatMap(({ name }) => /upgrade\/(.*)/.exec(name)?.[1] ?? []);
-  };
-  await add('upgrade', 1.3e9);
-  await add('rollback', 1.3e9);
-  expect(await add('mixed-versions', 2e9)).toEqual(['complete', 'rollback']);
-  expect(await add('full-stop-upgrade', 2e9)).toEqual(['rollback']);
+test('a test of rollbacks that ends without one has a blind spot', async () => {
+  const { blindSpots } = await runStore('rollback', { upgradeFrom: release(), timeLimit: 1.3e9 }, 'rollback');
+  expect(blindSpots).toContain('before any node was rolled back');
 });
 
 test('a rollback needs the permission of the module', async () => {

@@ -15,22 +15,20 @@ import { registerProject } from './register-server.ts';
 const TEST = ['test', './store.mjs', '--nemesis', 'none', '--no-report'];
 
 // The server drops writes only if every variable reaches it.
-test.each([
-  [
-    'a hook, an import and a computed name',
-    "{ SYNC: process.env.FIRST + early.SECOND + process.env['third'.toUpperCase()] }",
-    { FIRST: 'o', SECOND: 'f', THIRD: 'f' },
-  ],
-])('variables reach the server through %s, and a replay has their values', async (_, env, variables) => {
+test('variables reach the server through a hook, an import and a computed name, and a replay has their values', async () => {
   const folder = registerProject(
-    env,
+    "{ SYNC: process.env.FIRST + early.SECOND + process.env['third'.toUpperCase()] }",
     "const { SECOND = '' } = process.env; export const early = { SECOND };",
   );
-  expect(await inShell(folder, { ...variables, UNRELATED: 'x' }, ...TEST)).toMatchObject({ code: 1 });
+  expect(
+    await inShell(folder, { ...{ FIRST: 'o', SECOND: 'f', THIRD: 'f' }, UNRELATED: 'x' }, ...TEST),
+  ).toMatchObject({ code: 1 });
   const { id, spec } = storedRun(folder);
-  expect(parse(spec).variables).toMatchObject(variables);
+  expect(parse(spec).variables).toMatchObject({ FIRST: 'o', SECOND: 'f', THIRD: 'f' });
   expect(spec).not.toContain('UNRELATED');
-  const changed = Object.fromEntries(Object.keys(variables).map((name) => [name, 'on']));
+  const changed = Object.fromEntries(
+    Object.keys({ FIRST: 'o', SECOND: 'f', THIRD: 'f' }).map((name) => [name, 'on']),
+  );
   expect((await inShell(folder, changed, 'replay', id)).text).toContain('✓ the same run');
 });
 

@@ -19,7 +19,7 @@ export const system = {
   guarantees: { safety: [], liveness: ['progress'] },
   serves: { register: ['read', 'write'] },
   parameters: {
-    way: { type: 'text', default: 'everything', about: 'how it gets stuck' },
+    way: { type: 'text', default: 'everything hangs', about: 'how it gets stuck' },
     from: { type: 'number', default: 1, about: 'when it gets stuck, in s' },
     until: { type: 'number', default: 1e9, about: 'when it recovers, in s' },
   },

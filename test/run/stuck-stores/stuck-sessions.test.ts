@@ -60,31 +60,23 @@ test('a single lease whose renewal failed in the run, and still fails, is stuck'
   expect((await run('lease', 1, { stuck: 'renew 1[0-4] ' })).message).toContain('every renew with the key');
 });
 
-test.each([['kafka', 'send .*log2', 'a further send was acknowledged']])(
-  'a %s service that withholds "%s" after the workload fails, and its slow twin passes',
-  async (workload, stuck, message) => {
-    const way = { stuck, error: 'withheld', from: 2.5 };
-    expect((await run(workload, 1, way)).message).toContain(message);
-    expect(await run(workload, 1, { ...way, until: 100 })).toEqual(RECOVERED);
-  },
-);
+test('a log that withholds the messages of one key after the workload fails, and its slow twin passes', async () => {
+  const way = { stuck: 'send .*log2', error: 'withheld', from: 2.5 };
+  expect((await run('kafka', 1, way)).message).toContain('a further send was acknowledged');
+  expect(await run('kafka', 1, { ...way, until: 100 })).toEqual(RECOVERED);
+});
 
-test.each([['set', 'add .* n2', 'add .* n2', 2]])(
-  'a %s service that withholds "%s" fails although "%s" is unreliable',
-  async (workload, stuck, flaky, period) => {
-    const way = { stuck, flaky, period, error: 'withheld', from: 2.5 };
-    expect((await run(workload, 1, way)).message).toContain('New data no longer arrives');
-    expect(await run(workload, 1, { ...way, until: 100 })).toEqual(RECOVERED);
-  },
-);
+test('a set that withholds the additions of one node fails, although they are unreliable', async () => {
+  const way = { stuck: 'add .* n2', flaky: 'add .* n2', period: 2, error: 'withheld', from: 2.5 };
+  expect((await run('set', 1, way)).message).toContain('New data no longer arrives');
+  expect(await run('set', 1, { ...way, until: 100 })).toEqual(RECOVERED);
+});
 
-test.each([
-  [
-    'fewer messages than the run had indeterminate dequeues',
-    { stuck: 'enqueue .*[37]$', from: 2.5, flaky: 'dequeue', flakyFrom: 0, flakyFor: 2 },
-  ],
-])('a queue that withholds %s fails', async (_, settings) => {
-  const way = { ...settings, error: 'withheld' };
+test('a queue that withholds fewer messages than the run had indeterminate dequeues fails', async () => {
+  const way = {
+    ...{ stuck: 'enqueue .*[37]$', from: 2.5, flaky: 'dequeue', flakyFrom: 0, flakyFor: 2 },
+    error: 'withheld',
+  };
   expect((await run('queue', 1, way)).message).toContain('New data no longer arrives');
   expect(await run('queue', 1, { ...way, until: 100 })).toEqual(RECOVERED);
 });
@@ -106,13 +98,10 @@ function runLimited(workload: string, rate: number, limit: number, stuck = '^$')
   return run(workload, 1, { stuck, limit, from: time - 0.5 }, { rate, timeLimit: time * 1e9, script });
 }
 
-test.each([['lock', 10, 20, 'release']])(
-  'a %s service with %i requests per second and a limit of %i fails only if it is stuck',
-  async (workload, rate, limit, stuck) => {
-    expect((await runLimited(workload, rate, limit)).valid).toBe(true);
-    expect((await runLimited(workload, rate, limit, stuck)).message).toContain('never recovered');
-  },
-);
+test('a lock service with 10 requests per second and a limit of 20 fails only if it is stuck', async () => {
+  expect((await runLimited('lock', 10, 20)).valid).toBe(true);
+  expect((await runLimited('lock', 10, 20, 'release')).message).toContain('never recovered');
+});
 
 test('a read that is too rare for the sample is repeated on the node that failed it', async () => {
   const settings = {

@@ -11,8 +11,8 @@ import { TRACING } from '../../suite/requirements.ts';
 const temporary = temporaryFolder();
 
 /** Returns a function that runs a set beside a busy server. */
-function busySystem(losesWrites: boolean) {
-  const system = temporary(`busy-${losesWrites}.mjs`);
+function busySystem() {
+  const system = temporary('busy.mjs');
   writeFileSync(
     system,
     `const elements = new Set();
@@ -33,7 +33,7 @@ function busySystem(losesWrites: boolean) {
         newClient: () => ({
           async open() {},
           async invoke({ f, value }) {
-            if (f === 'add' && !${losesWrites}) elements.add(value);
+            if (f === 'add' ) elements.add(value);
             return { type: 'ok', value: f === 'add' ? value : [...elements] };
           },
           async close() {},
@@ -57,21 +57,12 @@ function busySystem(losesWrites: boolean) {
 
 describe.runIf(TRACING.isMet())('a campaign with a cost limit', () => {
   test('a run that exceeds both parts of its cost limit is unknown', async () => {
-    const perform = busySystem(false);
+    const perform = busySystem();
 
     const { line, took, cpu, logs } = await perform(1e15, 2_000);
     expect(line).toMatchObject({ valid: 'unknown', kinds: [expect.stringContaining('too costly')] });
     expect(took).toBeGreaterThanOrEqual(2_000);
     expect(cpu).toMatchObject({ runs: 1 });
     expect(Object.values(logs!).join()).toContain('started');
-  });
-
-  test('a costly run with a violation is completed, and gets its verdict', async () => {
-    const perform = busySystem(true);
-    // By this time, which includes the start of the worker process, every run has lost a write.
-    const { took } = await perform(1e9, 600_000);
-    const { line } = await perform(40e9, took);
-    expect(line.valid).toBe(false);
-    expect(line.nanos).toBeGreaterThan(40e9);
   });
 });

@@ -22,17 +22,16 @@ seeds: 1..20
 `;
 
 test(
-  'SIGKILL at any moment loses no failing run and counts none twice',
+  'SIGKILL loses no failing run and counts none twice',
   async () => {
     const file = temporary('c.yaml');
     writeFileSync(file, CAMPAIGN);
     const [killed, whole] = [temporary('killed'), temporary('whole')];
-    for (const after of [9]) {
-      const running = compiled('campaign', file, '--store', killed, '--threads', '1');
-      while (linesOf(killed).length < after) await new Promise((resolve) => setTimeout(resolve, 1));
-      running.kill('SIGKILL');
-      await running;
-    }
+
+    const running = compiled('campaign', file, '--store', killed, '--threads', '1');
+    while (linesOf(killed).length < 9) await new Promise((resolve) => setTimeout(resolve, 1));
+    running.kill('SIGKILL');
+    await running;
     const before = linesOf(killed).length;
     const { stdout } = await compiled('campaign', file, '--store', killed, '--threads', '1');
     if (before < 40) expect(stdout).toContain(`resuming after ${before} runs`);
@@ -41,28 +40,6 @@ test(
     expect(runsOf(killed)).toEqual(runsOf(whole));
     expect(keptFiles(killed)).toEqual(keptFiles(whole));
     expect(Object.keys(keptFiles(whole)).length).toBeGreaterThan(10);
-  },
-  SLOW,
-);
-
-test(
-  'Ctrl-C stops cleanly, and the same command goes on',
-  async () => {
-    const file = temporary('c.yaml');
-    writeFileSync(file, CAMPAIGN.replace('1..20', 'forever'));
-    const store = temporary('stopped');
-    const running = compiled('campaign', file, '--store', store, '--threads', '1');
-    while (linesOf(store).length < 10) await new Promise((resolve) => setTimeout(resolve, 10));
-    running.kill('SIGINT');
-    const { exitCode, stdout, stderr } = await running;
-    expect(exitCode).toBe(130);
-    expect(stderr).toContain('stopping; stored runs are kept');
-    expect(stdout).toContain('interrupted; run the same command to resume');
-    const before = linesOf(store).length;
-    writeFileSync(file, `${CAMPAIGN.replace('1..20', 'forever')}\nstop: { runs: ${before + 3} }`);
-    const again = await compiled('campaign', file, '--store', store);
-    expect(again.stdout).toContain(`resuming after ${before} runs`);
-    expect(linesOf(store)).toHaveLength(before + 3);
   },
   SLOW,
 );

@@ -157,11 +157,11 @@ describe.runIf(SANDBOX.isMet() && TRACING.isMet() && PYTHON.isMet())('native run
     ]);
   });
 
-  test.each(['SIGKILL'] as const)('leave no server after %s', async (signal) => {
+  test('leave no server after SIGKILL', async () => {
     const cwd = projectWith('pass');
     const { child, ended } = await campaign(cwd);
     await vi.waitUntil(() => processesOf(cwd).length > 0, { timeout: 60_000, interval: 20 });
-    child.kill(signal);
+    child.kill('SIGKILL');
     await ended;
     await expect.poll(() => processesOf(cwd), { timeout: 10_000 }).toEqual([]);
   });

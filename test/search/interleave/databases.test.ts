@@ -20,11 +20,10 @@ import {
   TRACING,
   VALKEY,
 } from '../../suite/requirements.ts';
-import { nightlyUnless } from '../../suite/tags.ts';
 
 type Version = 'broken' | 'fixed';
 
-/** Each commit searches SQLite here, and PostgreSQL and Redis in the other files of this directory. The nightly tier runs the other rows. */
+/** Each commit searches PostgreSQL in the other files of this directory, and tests each database's decoder in test/core/protocols. */
 const TABLE: readonly (readonly [
   database: string,
   language: string,
@@ -89,12 +88,12 @@ const CHECKS: Readonly<Record<Version, readonly [title: string, check: (name: st
   ],
 };
 
-for (const [i, [database, language, version, needs]] of TABLE.entries()) {
+for (const [database, language, version, needs] of TABLE) {
   const name = `${database} from ${language}`;
   const [title, check] = CHECKS[version];
   test.runIf([TRACING, ...needs].every((need) => need.isMet()))(
     `${name}: ${title}`,
-    { timeout: 600_000, ...nightlyUnless(i === 0) },
+    { timeout: 600_000, tags: ['nightly'] },
     () => check(`${name}, ${version}`),
   );
 }

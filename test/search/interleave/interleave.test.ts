@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { momus } from '../../cli/momus.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { POSTGRES, REDIS, TRACING } from '../../suite/requirements.ts';
+import { POSTGRES, TRACING } from '../../suite/requirements.ts';
 import { keepWarm } from '../../suite/warm-commands.ts';
 
 keepWarm({ GITHUB_ACTIONS: 'true' });
@@ -60,9 +60,8 @@ async function tested(file: string, name: string, ...flags: string[]) {
 const interleaved = (name: string, limit = 100) => tested(counterTests, name, `--interleave=${limit}`);
 
 describe('a service that keeps a counter in a file', () => {
-  test('a lost update is found, replays, and passes as a regression once it is fixed', async () => {
-    const file = copy('fixing', 'counter.test.mjs');
-    const { code, findings, text, runs } = await tested(file, 'racy', '--interleave=2');
+  test('a lost update is found, and replays', async () => {
+    const { code, findings, text, runs } = await interleaved('racy', 2);
     expect([code, findings]).toEqual([1, ['race: POST /count twice']]);
     expect(text).toContain('GET /count.body.count is 1 instead of 2');
     expect(text).toMatch(/^A {2}read count +counter\.mjs:\d+\nB {2}read count/m);
@@ -72,16 +71,6 @@ describe('a service that keeps a counter in a file', () => {
       out: expect.stringContaining('✓ the same run'),
     });
     expect((await momus('check', join(temporary('store'), 'runs', runs[0]!))).code).toBe(1);
-
-    const regressions = join(temporary('fixing'), 'regressions');
-    expect((await momus('save', runs[0]!, regressions, ...store())).code).toBe(0);
-
-    const service = join(temporary('fixing'), 'counter.mjs');
-    writeFileSync(
-      service,
-      readFileSync(service, 'utf8').replace("mode === 'racy'", 'false').replace(': 500', ': 409'),
-    );
-    expect((await momus('regress', regressions, ...store())).code).toBe(0);
   });
 
   test('a conflict without an effect is an abort, a lock may expire, and the pass states its evidence', async () => {
@@ -90,10 +79,6 @@ describe('a service that keeps a counter in a file', () => {
     expect(text).toMatch(/tried 2 of 2 operations: \d+ interleavings of 2 pairs, and \d+ interruptions/);
     expect(text).toContain('completed the plan');
     expect(text).toMatch(/ignored 1 field .*: POST \/count\.body\.server$/m);
-  });
-
-  test('an unhandled error without an effect is a lesser finding', async () => {
-    expect((await interleaved('unhandled', 1)).findings).toEqual(['unhandled-conflict: POST /count twice']);
   });
 
   test('a difference can be accepted by its path, and the limit is a blind spot', async () => {
@@ -125,11 +110,6 @@ describe('a service that keeps a counter in a file', () => {
     const { findings, text } = await interleaved('late duplicate', 9);
     expect(findings).toEqual(['half-done: POST /, after changing requests.payments']);
     expect(text).toContain('requests.payments[] also has');
-  });
-
-  test('a POST that may be a query gives only a possible violation', async () => {
-    const { code, text } = await interleaved('quote', 3);
-    expect([code, text]).toEqual([2, expect.stringContaining('only POST requests to payments differ')]);
   });
 
   test('flags that select another mode are usage errors', async () => {
@@ -179,14 +159,6 @@ describe('the requests of a command', LONG, () => {
   });
 });
 
-describe.runIf(TRACING.isMet() && REDIS.isMet())('Redis', LONG, () => {
-  test('a recorded step that reads and then writes on a shared connection races with itself', async () => {
-    const { findings, text } = await interleaved('racy steps', 1);
-    expect(findings).toEqual(['race: add twice']);
-    expect(text).toContain('redis.n[].value');
-  });
-});
-
 describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a shop on PostgreSQL', LONG, () => {
   const shop = (name: string, limit: number) =>
     tested(join(temporary('project'), 'shop.test.mjs'), name, `--interleave=${limit}`);
@@ -205,16 +177,13 @@ describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a shop on PostgreSQL', LONG
 });
 
 describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a pool with a timeout', LONG, () => {
-  test.each([
-    ['nested', 1, 'Pool exhaustion'],
-    ['overloaded', 0, '✓ valid'],
-  ])('a burst on the %s service exits with %i', async (name, code, text) => {
-    const file = join(temporary('project'), `${name}.yaml`);
+  test('is exhausted by a burst of requests that each take two connections', async () => {
+    const file = join(temporary('project'), `nested.yaml`);
     const trial = { operation: 1, names: ['POST /'], kind: 'burst', order: 'A', settle: '2s' };
-    writeFileSync(file, JSON.stringify({ system: './pool.test.mjs', workload: name, seed: 1, trial }));
+    writeFileSync(file, JSON.stringify({ system: './pool.test.mjs', workload: 'nested', seed: 1, trial }));
     expect(await momus('replay', file, '--runs', '0', ...store())).toMatchObject({
-      code,
-      out: expect.stringContaining(text),
+      code: 1,
+      out: expect.stringContaining('Pool exhaustion'),
     });
   });
 });

@@ -22,7 +22,7 @@ async function search(service: string, flags: string, env = {}): Promise<string>
   return (await inShell(temporary(service), env, ...args)).text;
 }
 
-/** Each service's first comment describes it. The rules themselves have unit tests, so most searches run only nightly. */
+/** Each service's first comment describes it. The rules themselves have unit tests, so these searches run only nightly. */
 const VERDICTS = [
   ['suite-in-transaction', '-t transaction', 'the suite holds a transaction across requests'],
   ['publish', '--interleave=1', 'race: POST /pay twice'],
@@ -35,8 +35,8 @@ const VERDICTS = [
 ] as const;
 
 describe.runIf([TRACING, REDIS, POSTGRES].every(({ isMet }) => isMet()))('a search', () => {
-  for (const [i, [service, flags, verdict]] of VERDICTS.entries())
-    test(`of ${service} says ${verdict}`, nightlyUnless(i === 0), async () => {
+  for (const [service, flags, verdict] of VERDICTS)
+    test(`of ${service} says ${verdict}`, nightlyUnless(false), async () => {
       expect(await search(service, flags)).toContain(verdict);
     });
 

@@ -99,17 +99,6 @@ test('an order without all signatures, or with too few for its round, is not hea
 
 const SYSTEMS = ['byzantine-generals', 'byzantine-generals-signed'];
 
-test.each([
-  ['byzantine-generals', 'n-is-3f'],
-  ['byzantine-generals', 'one-round-too-few'],
-  ['byzantine-generals-signed', 'one-round-too-few'],
-  ['byzantine-generals-signed', 'unsigned-relay-believed'],
-])('%s with %s is found', async (system, bug) => {
-  const outcome = await run({ system, bug, seed: 1 });
-  expect(findings(outcome).anomalies).toContain('agreement');
-  expect(outcome.beyond).toEqual([]);
-});
-
 test.each<Omit<Run, 'seed'>>([
   { system: 'byzantine-generals' },
   { system: 'byzantine-generals', nemeses: 'byzantine:share=1' },

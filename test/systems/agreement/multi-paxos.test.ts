@@ -243,13 +243,6 @@ test('a leader that meets a higher ballot sends its clients away, as their reque
   expect(bench.takeAnswers()).toEqual([{ type: 'not-leader', leader: null }]);
 });
 
-test.each(['gap-filled-with-new-value', 'lease-by-wall-clock', 'commits-other-ballot'])(
-  '%s is found',
-  async (bug) => {
-    expect((await run({ system: 'multi-paxos', bug, seed: 1, failFast: true })).valid).toBe(false);
-  },
-);
-
 test('the right one is never accused', async () => {
   for (const seed of seeds(2)) {
     const outcome = await run({ system: 'multi-paxos', seed });

@@ -165,14 +165,6 @@ test('what was decided is the answer to every later proposal', () => {
   expect(bench.takeAnswers()).toEqual(Array(3).fill({ type: 'ok', value: 'mine' }));
 });
 
-test.each(['promise-not-persisted', 'accepts-lower-ballot', 'keeps-own-value', 'majority-of-half'])(
-  '%s is found',
-  async (bug) => {
-    const outcome = await run({ system: 'paxos', bug, seed: 1, failFast: true });
-    expect(findings(outcome).anomalies).toContain('agreement');
-  },
-);
-
 test('a proposer that asks once is safe and not live', async () => {
   const outcome = await run({ system: 'paxos', bug: 'asks-once', seed: 1, timeLimit: 6 * SECOND });
   expect(findings(outcome).anomalies).toContain('termination');

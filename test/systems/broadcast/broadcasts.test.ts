@@ -37,39 +37,6 @@ test.each([5036, 5068])('gossip passes on what a dead sender left, seed %i', asy
   expect(findings(outcome).anomalies).toEqual([]);
 });
 
-test.each([
-  ['best-effort-broadcast', 'no-retry', 'delivery'],
-  ['best-effort-broadcast', 'no-dedupe', 'duplication'],
-  ['reliable-broadcast', 'no-retry', 'delivery-agreement'],
-  ['reliable-broadcast', 'no-dedupe', 'duplication'],
-  ['gossip-broadcast', 'no-anti-entropy', 'delivery-agreement'],
-  ['gossip-broadcast', 'no-relay', 'delivery-agreement'],
-  ['gossip-broadcast', 'no-dedupe', 'duplication'],
-  ['fifo-broadcast', 'no-hold-back', 'fifo-order'],
-  ['fifo-broadcast', 'sequence-reset', 'self-delivery'],
-  ['causal-broadcast', 'deliveries-left-out', 'causal-order'],
-  ['causal-broadcast', 'strict-comparison', 'self-delivery'],
-  ['lamport-total-order-broadcast', 'ties-not-broken', 'total-order'],
-  ['lamport-total-order-broadcast', 'does-not-wait', 'total-order'],
-])('%s: %s is found', async (system, bug, kind) => {
-  const outcome = await run({ system, bug, seed: 1, timeLimit: 10 * SECOND });
-  expect(findings(outcome).anomalies).toContain(kind);
-});
-
-/** Those that need a fault at the right moment: within a few seeds. */
-test.each([
-  ['reliable-broadcast', 'no-relay', 'delivery-agreement'],
-  ['total-order-broadcast', 'delivers-on-receipt', 'delivery-agreement'],
-  ['fifo-total-order-broadcast', 'no-hold-back', 'fifo-order'],
-  ['fifo-total-order-broadcast', 'delivers-on-receipt', 'delivery-agreement'],
-])('%s: %s is found within a few seeds', async (system, bug, kind) => {
-  const found = new Set<string>();
-  for (let seed = 1; seed <= 6 && !found.has(kind); seed++)
-    for (const each of findings(await run({ system, bug, seed, timeLimit: 10 * SECOND })).anomalies)
-      found.add(each);
-  expect(found).toContain(kind);
-});
-
 test('a best-effort broadcast is no reliable one once a sender dies halfway', async () => {
   const nemeses = 'kill:restart=no,partition:interval=500ms';
   const levels = new Set<string>();

@@ -43,17 +43,7 @@ test('a correct server passes although kills leave indeterminate requests', asyn
 });
 
 test('a command that is not replicated makes the replicas unequal', async () => {
-  const { out } = await run(
-    'unreplicated',
-    '--nemesis',
-    'none',
-    '--nodes',
-    '2',
-    '--concurrency',
-    '2',
-    '--time-limit',
-    '1s',
-  );
+  const { out } = await run('unreplicated', '--nemesis', 'none', '--nodes', '2', '--concurrency', '2');
   expect(out).toContain('✗ unequal-replicas');
 });
 

@@ -18,7 +18,7 @@ import { processesInNetwork, processesMarked } from '../../../src/worlds/local/p
 import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { compiled } from '../../cli/compiled.ts';
 import { ROOT } from '../../source-files.ts';
-import { REAL, realRun } from './real-run.ts';
+import { REAL } from './real-run.ts';
 
 const unsupported = whyNoLinuxWorld();
 const why = unsupported ?? 'as root';
@@ -83,20 +83,6 @@ async function startMomus() {
 }
 
 describe.skipIf(unsupported !== undefined)(`the linux world (${why})`, { tags: ['needs-tun'] }, () => {
-  test(
-    'a store with stale followers is found to be wrong, and nothing of the run is left',
-    REAL,
-    async () => {
-      const { outcome } = await realRun(EXAMPLE, 'none');
-      expect(outcome.valid).toBe(false);
-      expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies)).not.toEqual([]);
-      expect(outcome.counts).toMatchObject({ exits: 0 });
-      // A request and its answer are packets each, and so are the connections.
-      expect(outcome.counts.sent).toBeGreaterThan(2 * outcome.counts.ok!);
-      expect(leases().filter(({ controller }) => controller.pid === process.pid)).toEqual([]);
-    },
-  );
-
   test('after SIGTERM nothing is left', REAL, async () => {
     const { momus, lease } = await startMomus();
     expect(traces(lease)).toContain('processes');

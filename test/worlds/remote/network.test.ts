@@ -11,12 +11,12 @@ if (noHosts === undefined) sshHosts(3);
 const open = (addresses = ['ssh://n1', 'ssh://n2', 'ssh://n3']) =>
   RemoteHosts.open(new Map(addresses.map((url, i) => [`n${i + 1}`, remoteAt(url)])), newRemoteRun());
 
-test
-  .runIf(noHosts === undefined)
-  .each([['one address, as behind the NAT of Vagrant', ['ssh://n1', 'ssh://n2?address=10.77.0.1']]])(
-  'two hosts with %s are refused',
-  async (_, addresses) => {
-    await expect(open(addresses)).rejects.toThrow(/the same (address, 10.77.0.1|machine)/);
+test.runIf(noHosts === undefined)(
+  'two hosts with one address, as behind the NAT of Vagrant are refused',
+  async () => {
+    await expect(open(['ssh://n1', 'ssh://n2?address=10.77.0.1'])).rejects.toThrow(
+      /the same (address, 10.77.0.1|machine)/,
+    );
     expect(on('n1', 'ls /run/momus-hosts')).toBe('');
   },
 );

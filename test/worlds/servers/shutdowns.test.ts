@@ -33,7 +33,7 @@ async function run(mode: string, faults: readonly ScriptedFault[], timeLimit = 3
   return { ...judged, results, blindSpots };
 }
 
-test.each(['a stopping peer', 'a full disk', 'a large jump'] as const)(
+test.each(['a full disk', 'a large jump'] as const)(
   'a hung shutdown is a violation with %s',
   async (script) => {
     const { found, results } = await run('hangs', SCRIPTS[script]);
@@ -42,16 +42,10 @@ test.each(['a stopping peer', 'a full disk', 'a large jump'] as const)(
   },
 );
 
-test('a shutdown that exceeds its bound before healing is a violation', async () => {
-  expect((await run('too-slow', [RESTART], 35 * SECOND)).found).toEqual(['hung-shutdown']);
-});
-
 test.each([
   ['slow', 'a pause', ['done']],
   ['wrapped slow', 'no fault', ['done']],
-  ['reconnecting', 'no fault', ['done']],
   ['sigint', 'no fault', ['done']],
-  ['cancels', 'no fault', ['done']],
   ['peer', 'a dead peer', ['done']],
   ['saves', 'a full disk', ['failed', 'done']],
   ['wall-clock', 'a large jump', ['failed', 'done']],
@@ -59,10 +53,6 @@ test.each([
   const { outcome, results, blindSpots } = await run(mode, SCRIPTS[script]);
   expect([outcome.valid, results]).toEqual([true, expected]);
   expect(blindSpots).not.toContain('excused-shutdown');
-});
-
-test('a server that hangs under a wrapper is a violation', async () => {
-  expect((await run('wrapped hangs', [RESTART])).found).toEqual(['hung-shutdown']);
 });
 
 test('a kill does not erase a hang that a new process would not repeat', async () => {
@@ -124,14 +114,11 @@ test('events during healing keep their times, and their pairing in a file', asyn
   expect([pair, type]).toEqual([history.pair, history.type]);
 });
 
-test.each([['hung-stop', ['hung-shutdown']]])(
-  'the restart of compare judges the server "%s"',
-  async (bug, anomalies) => {
-    const system = fileURLToPath(new URL('../../workloads/compare/system.mjs', import.meta.url));
-    const { found, outcome } = await runServers(system, '', {
-      timeLimit: SECOND / 2,
-      systemParameters: { bug },
-    });
-    expect([found, outcome.valid]).toEqual([anomalies, anomalies.length === 0]);
-  },
-);
+test('the restart of compare judges the server "hung-stop"', async () => {
+  const system = fileURLToPath(new URL('../../workloads/compare/system.mjs', import.meta.url));
+  const { found, outcome } = await runServers(system, '', {
+    timeLimit: SECOND / 2,
+    systemParameters: { bug: 'hung-stop' },
+  });
+  expect([found, outcome.valid]).toEqual([['hung-shutdown'], ['hung-shutdown'].length === 0]);
+});

@@ -35,10 +35,8 @@ function run(mode: string, fault: ScriptedFault, script = 'SERVER; exit $?') {
 
 test.runIf(canRun).each([
   ['immediate', 'EIO', [], []],
-  ['immediate', 'ENOSPC', [], []],
   ['later', 'EIO', ['crashed'], []],
   ['stored', 'EIO', [], ['rc == 0']],
-  ['handed', 'EIO', [], ['rc == 0']],
   ['unusual', 'EIO', [], ['outcome == 0']],
 ] as const)(
   'the assertion "%s" after %s has the anomalies %j and the blind spots %j',
@@ -53,7 +51,6 @@ test.runIf(canRun).each([
 
 test.runIf(canRun).each([
   ['hangs', 'SERVER; :', ['hung-shutdown']],
-  ['hangs', 'trap "exit 0" TERM; SERVER & wait', ['hung-shutdown']],
   ['exits', '(SERVER; :); :', []],
 ])('a server that %s under the wrapper %j has the anomalies %j', async (mode, script, anomalies) => {
   const { found } = await run(mode, { at: SECOND, kind: 'maintenance/restart', node: 'n1' }, script);

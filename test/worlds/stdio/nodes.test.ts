@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
+import { nightlyUnless } from '../../suite/tags.ts';
 import { hasPython } from './has-python.ts';
 import { runNodes } from './run-nodes.ts';
 
@@ -8,13 +9,13 @@ const testNode = (program: string) => test.skipIf(program.endsWith('.py') && !ha
 
 /** Correct programs, under faults that they must tolerate. */
 const RIGHT = [
-  ['broadcast.mjs', '-w broadcast --nemesis partition,packet:kinds=loss'],
   ['log.py', '-w kafka --node-count 2'],
   ['transactions.py', '-w txn-rw-register --consistency-models read-committed --nemesis partition'],
+  ['broadcast.mjs', '-w broadcast --nemesis partition,packet:kinds=loss'],
 ] as const;
 
 for (const [program, line] of RIGHT)
-  testNode(program)(`${program} passes: ${line}`, async () => {
+  testNode(program)(`${program} passes: ${line}`, nightlyUnless(program === 'broadcast.mjs'), async () => {
     const { found, ok } = await runNodes(program, line);
     expect(found).toEqual([]);
     expect(ok).toBeGreaterThan(10);

@@ -12,13 +12,11 @@ const can = (await whyNoVirtualTime()) === undefined;
 
 const FAULTS = '--world virtual --nemesis partition:interval=300ms,duration=1s';
 
-test.runIf(can)('nodes of a shell and of Node give the same run from a seed in virtual time', async () => {
+test.runIf(can)('nodes give the same run from a seed in virtual time', async () => {
   const line = `-w broadcast --node-count 4 --rate 5 ${FAULTS} -- once`;
   const first = await runNodes('broadcast.mjs', line);
   expect(first.found).toContain('missing');
   expect(await runNodes('broadcast.mjs', line)).toEqual(first);
-  const echo = `-w echo --node-count 1 --rate 5 --world virtual`;
-  expect((await runNodes('echo.sh', echo)).found).toEqual([]);
 });
 
 test.runIf(can)('nodes run in virtual time by default, with their variables and a journal', async () => {

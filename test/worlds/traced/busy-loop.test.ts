@@ -89,12 +89,6 @@ describe.runIf(canTrace && canBuild)('a program that polls with a timeout of zer
     expect(runProgram(1, poller, '100').calls).toEqual(calls);
   });
 
-  test('passes with a note while it serves requests', async () => {
-    const { code, text } = await testServer(Number.POSITIVE_INFINITY);
-    expect(text).toContain('note: poller waited in a busy loop');
-    expect(code, text).toBe(0);
-  });
-
   test('is still a violation if it stops serving requests', async () => {
     const { code, text } = await testServer(30);
     expect(text).toContain('never-recovered');

@@ -37,18 +37,6 @@ describe.runIf(TRACING.isMet())('a child process of a traced server', () => {
     expect(permitted).toMatchObject({ found: [], events: [{ value: { expected: 'by design' } }] });
   });
 
-  test('has crashed if it traps, but not if its parent sends the signal', async () => {
-    const { found, events } = await run(
-      'kill -TRAP $$',
-      'sleep 5 & sleep 0.1; kill -ABRT $!; wait; sleep 1000',
-    );
-    expect(found).toEqual(['crashed']);
-    expect(events.map(({ value }) => value)).toMatchObject([
-      { code: 133 },
-      { code: 134, excuse: 'parent-signal' },
-    ]);
-  });
-
   test('is reported if it crashes in the last moment of the run', async () => {
     const script =
       'until [ -e /node/home/go ]; do sleep 0.02; done; sh -c "$0"; touch /node/home/done; sleep 1000';

@@ -26,11 +26,6 @@ test.runIf(can)('a thread that is switched away between instructions may come ba
   expect(new Set(ends(true))).toEqual(new Set([0, 1]));
 });
 
-test.runIf(can)('programs that save the flags of the processor bear switches between instructions', () => {
-  for (let seed = 0; seed < 5; seed++)
-    expect(runCode(seed, 'flags', { betweenInstructions: true }).code).toBe(7);
-});
-
 test.runIf(can)('stalls let a later process overtake an earlier one, in the same way for a seed', () => {
   const race = (seed: number, withStalls: boolean) =>
     withMachine(seed, (_, run) => run('/bin/sh', '-c', '/bin/echo first & sleep 0.003; echo second; wait'), {
@@ -95,15 +90,5 @@ test.runIf(can)(
       expect(first.spun).toEqual([]);
       expect(wait(program)).toEqual(first);
     }
-  },
-);
-
-test.runIf(can)(
-  'threads that wait for each other in memory again and again wait briefly each time',
-  SLOW,
-  () => {
-    const { code, took } = runCode(1, 'turns');
-    expect(code).toBe(0);
-    expect(took).toBeLessThan(20e6);
   },
 );

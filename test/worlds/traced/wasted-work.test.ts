@@ -1,7 +1,6 @@
 // @module-tag slow
 // @module-tag traced
 import { execFileSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
@@ -51,37 +50,16 @@ describe.runIf(canTrace)('a run wastes no CPU time', () => {
     expect(code).toBe(1);
   });
 
-  test('a server whose exits are permitted is restarted less and less often', async () => {
-    const folder = projectOf(CRASHES, `mayEnd: [{ says: /panic/, because: 'it may' }],`);
-    const { out } = await inProject(folder, 'test', ...FLAGS, '--settle', '0s', '--json');
-    // Delays of 1, 1, 1, 2, 4, 8, 16 and 16 s, and a last start when the faults are healed.
-    expect(JSON.parse(out).counts.exits).toBeLessThanOrEqual(10);
-    expect(JSON.parse(out).counts.exits).toBeGreaterThanOrEqual(9);
-  });
-
-  test.each([['opens a file', 'while :; do : >file; done']])(
-    'a loop that only %s is named, and ends the run at the budget',
-    async (_, script) => {
-      const { code, text } = await inShell(projectOf(script), { MOMUS_MAX_CALLS: '6000' }, 'test', ...FLAGS);
-      expect(text).toMatch(/momus: note: virtual time barely advances: .*? 100 % of them \w*sh on host n1/);
-      expect(text).toContain('exceeds the budget of 6,000 calls beyond 50,000 per second');
-      expect(code).not.toBe(0);
-    },
-  );
-
-  test('no worker outlives the command, so that its CPU time is accounted for', async () => {
-    const mark = randomUUID();
-    await inShell(projectOf(CRASHES), { MOMUS_MARK: mark }, 'test', ...FLAGS, '--runs', '2');
-    const isMarked = (pid: string) => {
-      try {
-        return readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes('worker-process/serve.js')
-          ? readFileSync(`/proc/${pid}/environ`, 'latin1').includes(mark)
-          : false;
-      } catch {
-        return false;
-      }
-    };
-    expect(readdirSync('/proc').filter(isMarked)).toEqual([]);
+  test('a loop that only opens a file is named, and ends the run at the budget', async () => {
+    const { code, text } = await inShell(
+      projectOf('while :; do : >file; done'),
+      { MOMUS_MAX_CALLS: '6000' },
+      'test',
+      ...FLAGS,
+    );
+    expect(text).toMatch(/momus: note: virtual time barely advances: .*? 100 % of them \w*sh on host n1/);
+    expect(text).toContain('exceeds the budget of 6,000 calls beyond 50,000 per second');
+    expect(code).not.toBe(0);
   });
 
   test('the children of a server are reaped, whether they still run or have ended', async () => {

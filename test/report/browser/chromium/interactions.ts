@@ -17,13 +17,6 @@ export async function useReport(browser: Browser, file: string): Promise<void> {
   await readReport({ page, problems });
 }
 
-/** The interactions whose cost grows with the size of the run. */
-export async function useLargeReport(opened: Opened): Promise<void> {
-  await zoomAndPan(opened.page);
-  await filter(opened.page);
-  await readReport(opened);
-}
-
 /** The interactions whose result depends on the kind of run: stepping through its events, and reading its counterexamples. */
 export async function readReport({ page, problems }: Opened): Promise<void> {
   await page.keyboard.press('p');

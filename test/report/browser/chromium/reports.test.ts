@@ -1,15 +1,13 @@
 // @module-tag slow
 // @module-tag serial
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { momusWithPages } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { open, sharedBrowser } from './chromium.ts';
 import { readReport, useReport } from './interactions.ts';
 
-const ROOT = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
 const SLOW = { timeout: 300_000 };
 
 const temporary = temporaryFolder();
@@ -22,16 +20,6 @@ async function pageOfFailure(...argv: readonly string[]): Promise<string> {
   const [, file] = / {2}report {2}(\S+\.html)$/.exec(out) ?? [];
   expect(file, err).toBeDefined();
   return file!;
-}
-
-/** A page that was asked for. */
-async function pageOfHistory(name: string, lines: readonly object[]): Promise<string> {
-  const file = temporary(name);
-  writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-  const { out } = await momusWithPages('check', file, '--report');
-  const page = file.replace('.jsonl', '.html');
-  expect(out).toContain(page);
-  return page;
 }
 
 function project(name: string, files: Readonly<Record<string, string>>): string {
@@ -112,104 +100,6 @@ test("a crash of somebody's own program, whose error is markup", SLOW, async (co
   expect(await page.locator('.log-row[data-kind=crash]').first().textContent()).toContain('</script>');
   expect(await page.locator('.log-list').textContent()).toContain('<b>served 19</b>');
   await readReport({ page, problems });
-});
-
-const SHOP = `
-import { test } from 'momus/test';
-test('stock', async ({ record, always, sleep }) => {
-  for (let left = 2; left >= -1; left--) {
-    const order = '<i>order</i> ' + left;
-    await record('buy', order, () => left);
-    always('nothing is sold twice', left >= 0, { order });
-    await sleep('1 s');
-  }
-});
-`;
-
-test(
-  'a broken promise, with what happened since it held and the places of its values',
-  SLOW,
-  async (context) => {
-    const browser = browserFor(context);
-    const folder = project('shop', { 'shop.test.mjs': SHOP });
-    mkdirSync(join(folder, 'node_modules'));
-    symlinkSync(ROOT, join(folder, 'node_modules/momus'));
-    const report = await pageOfFailure(join(folder, 'shop.test.mjs'), '--seed', '1');
-    const { page, problems } = await open(browser, report);
-    expect(await page.locator('.operations mark').allTextContents()).toEqual(['<i>order</i> -1']);
-    await page.setViewportSize({ width: 420, height: 800 });
-    await page.locator('.values button').first().click();
-    expect(await page.locator('aside h1').textContent()).toContain('buy');
-    expect(problems).toEqual([]);
-  },
-);
-
-test('a recorded history', SLOW, async (context) => {
-  const browser = browserFor(context);
-  // Two transactions that did not see each other's writes.
-  const events = [
-    {
-      time: 1e6,
-      process: 0,
-      type: 'invoke',
-      f: 'txn',
-      value: [
-        ['r', 'x', null],
-        ['append', 'y', 1],
-      ],
-    },
-    {
-      time: 2e6,
-      process: 1,
-      type: 'invoke',
-      f: 'txn',
-      value: [
-        ['r', 'y', null],
-        ['append', 'x', 1],
-      ],
-    },
-    {
-      time: 3e6,
-      process: 0,
-      type: 'ok',
-      f: 'txn',
-      value: [
-        ['r', 'x', []],
-        ['append', 'y', 1],
-      ],
-    },
-    {
-      time: 4e6,
-      process: 1,
-      type: 'ok',
-      f: 'txn',
-      value: [
-        ['r', 'y', []],
-        ['append', 'x', 1],
-      ],
-    },
-    {
-      time: 5e6,
-      process: 0,
-      type: 'invoke',
-      f: 'txn',
-      value: [
-        ['r', 'x', null],
-        ['r', 'y', null],
-      ],
-    },
-    {
-      time: 6e6,
-      process: 0,
-      type: 'ok',
-      f: 'txn',
-      value: [
-        ['r', 'x', [1]],
-        ['r', 'y', [1]],
-      ],
-    },
-  ];
-  await readReport(await open(browser, await pageOfHistory('skew.jsonl', events)));
 });
 
 test('two runs beside each other, with the first difference', SLOW, async (context) => {

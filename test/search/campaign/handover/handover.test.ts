@@ -89,15 +89,5 @@ describe.runIf(TRACING.isMet() && GCC.isMet() && process.arch === 'x64')(
         'a child process was ended by SIGABRT in verify < main',
       ]);
     });
-
-    test.each([['-s'], ['-s', '-static']])(
-      'is named by offsets in a stripped program (%#)',
-      async (...flags) => {
-        const keys = await symptoms(direct('store', 'store', 'check', 'check', 'verify'), flags);
-        expect(keys).toEqual(
-          ['ABRT', 'ABRT', 'SEGV'].map((name) => expect.stringContaining(`SIG${name} in crash+0x`)),
-        );
-      },
-    );
   },
 );

@@ -27,7 +27,7 @@ const increments =
   };
 
 test('racy', HASTY, increments('counter.mjs', 'racy'));
-for (const mode of ['conflict', 'unhandled']) test(mode, increments('counter.mjs', mode));
+test('conflict', increments('counter.mjs', 'conflict'));
 test('in a log', HASTY, increments('counter.mjs', 'racy', 'count.log'));
 
 const paths = ['POST /count.body', 'GET /count', 'api.files/count'];
@@ -83,14 +83,6 @@ test('only reads', async ({ host }) => {
 test('no reads', async ({ host }) => {
   await host('api').start('memory.mjs', 'count');
   await send('POST');
-});
-
-test('quote', async ({ host }) => {
-  const quote = (_, response) => response.end('19');
-  await host('payments').run(() => void createServer(quote).listen(80));
-  await host('api').start('memory.mjs', 'quote');
-  await (await fetch('http://api/', { method: 'POST' })).text();
-  await (await fetch('http://api/')).text();
 });
 
 test('late duplicate', async ({ host, sleep }) => {

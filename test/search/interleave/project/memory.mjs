@@ -10,9 +10,6 @@ const HANDLERS = {
   async chargeWithBackoff() {
     if (count++ === 0) await charge().catch(() => setTimeout(charge, 90_000));
   },
-  async quote() {
-    count = Number(await (await charge()).text());
-  },
 };
 
 createServer(async (request, response) => {

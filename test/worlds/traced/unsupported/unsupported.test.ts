@@ -200,11 +200,17 @@ describe.runIf(canRun)('features that Momus does not support', () => {
     expect(code).toBe(2);
   });
 
-  test.each([
-    ['failed-command.mjs', 'this command ended with code 1 on n1 (where Momus had refused msgget): false'],
-  ])('a failure names the refusals that the server has survived: %s', async (file, message) => {
-    const { text } = await inProject(folder, 'test', `./${file}`, '--world', 'virtual', '--nemesis', 'none');
-    expect(text).toContain(message);
+  test('a failure names the refusals that the server has survived: failed-command.mjs', async () => {
+    const { text } = await inProject(
+      folder,
+      'test',
+      `./failed-command.mjs`,
+      '--world',
+      'virtual',
+      '--nemesis',
+      'none',
+    );
+    expect(text).toContain('this command ended with code 1 on n1 (where Momus had refused msgget): false');
     expect(text).not.toContain('openat2');
   });
 
