@@ -1,16 +1,8 @@
 import type { History } from '../../histories/history.ts';
 import { INFO, NEMESIS } from '../../histories/op.ts';
+import { REVISIT, type Revisit } from '../../histories/revisit-events.ts';
 import { blindSpot } from '../blind-spot.ts';
 import type { BlindSpot } from '../checker.ts';
-
-/** The event with which the `linux` world reports a `Revisit`. */
-export const REVISIT = 'file/revisit';
-
-/** After a power loss, a program turned to a file that had been written before. It read the file, missed it, or only wrote it. */
-export interface Revisit {
-  readonly file: string;
-  readonly access: 'read' | 'missing' | 'write';
-}
 
 export const MISSED_DATA = 'ineffective-fault:power-loss';
 

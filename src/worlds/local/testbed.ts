@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { REVISIT } from '../../../checkers/any-run/missed-data.ts';
+import { REVISIT } from '../../../histories/revisit-events.ts';
 import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { Nanos } from '../../core/world/nanos.ts';

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
+import type { Revisit } from '../../../../histories/revisit-events.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import { recordFailure } from '../../../core/faults/invariant.ts';

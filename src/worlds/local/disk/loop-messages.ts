@@ -1,4 +1,4 @@
-import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
+import type { Revisit } from '../../../../histories/revisit-events.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';

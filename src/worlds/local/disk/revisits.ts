@@ -1,4 +1,4 @@
-import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
+import type { Revisit } from '../../../../histories/revisit-events.ts';
 import { isRuntimeFile } from '../../../core/faults/storage/runtime-files.ts';
 
 /** The most revisits that a disk reports before one of them is a read. */

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, statfs, write } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
+import type { Revisit } from '../../../../histories/revisit-events.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import { scaledByLoad } from '../../../core/watchdog/deadline.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Revisit } from '../../../../checkers/any-run/missed-data.ts';
+import type { Revisit } from '../../../../histories/revisit-events.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import { DURABILITY, type FileSystemKind, type SpaceCall } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
