@@ -1,7 +1,7 @@
 // The fields that a user's module may have. Momus rejects all others, because a misspelt field would switch a check off.
 
 import type { Checker } from '../../../checkers/checker.ts';
-import type { Nemesis } from '../../../nemeses/nemesis.ts';
+import type { EpisodicNemesis } from '../../../nemeses/shared/episodes.ts';
 import type { Workload } from '../../../workloads/shared/workload.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import type { LivenessGuarantee } from '../../core/world/liveness.ts';
@@ -111,8 +111,9 @@ export const PARTS = {
     name: 0, about: 0, like: 0, parameters: PARAMETERS, shapes: 0, sparseShapes: 0, weight: 0, checks: 0,
     generator: 0, aroundClients: 0, afterHealing: 0, rebinding: 0, finale: 0, checkers: 0,
   }),
-  nemesis: fieldsOf<Nemesis>({
+  nemesis: fieldsOf<EpisodicNemesis>({
     name: 0, about: 0, parameters: PARAMETERS, permits: 0, uses: 0, shapes: 0, liars: 0, ignoresBursts: 0, generator: 0,
+    episodes: 0,
   }),
   checker: fieldsOf<Checker>({
     name: 0, about: 0, looksAt: 0, covers: 0, guarantees: 0, selectsValues: 0, check: 0, online: 0,
