@@ -74,7 +74,7 @@ test.each([
     'it is not a tar archive, or it is damaged',
   ],
   ['a damaged pax record', [entry('pax', 'x', '-9 a=bcd\n'), FILE], 'one of its headers is damaged'],
-  ['a huge pax header', [entry('pax', 'x', '', 2 ** 30)], 'it is not a tar archive, or it is damaged'],
+  ['a huge pax header', [entry('pax', 'x', '', 2 ** 30)], 'is too long'],
 ])('an archive with %s is rejected', async (_, parts, message) => {
   for (const readsContent of [true, false]) await expect(read(parts, readsContent)).rejects.toThrow(message);
 });

@@ -93,9 +93,7 @@ function entryOf(header: Buffer, flag: string, records: Records) {
   const type = TYPES[flag];
   const isSparse = [...records.keys()].some((key) => key.startsWith('GNU.sparse.'));
   if (type === undefined || isSparse)
-    throw new Error(
-      `${name} has an entry type that is not supported in images (${isSparse ? 'sparse' : flag})`,
-    );
+    throw new Error(`${name} is a sparse file or has another entry type that is not supported in images`);
   const numberOf = (key: string, at: number, length: number) =>
     Number(records.get(key) ?? numberAt(header, at, length));
   return {
