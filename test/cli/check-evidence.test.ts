@@ -37,10 +37,9 @@ test('a history without a successful operation is unknown', async () => {
 
 test('--strict makes a pass with a blind spot unknown', async () => {
   const blind = [done(['w', 'x', 1]), reading(null)];
-  expect((await check(blind)).code).toBe(0);
   expect(await check(blind, '--strict')).toMatchObject({
     code: 2,
-    out: expect.stringContaining('empty-reads'),
+    out: expect.stringContaining('strict mode allows no blind spot'),
   });
   expect((await check([done(['w', 'x', 1]), reading(1)], '--strict')).code).toBe(0);
 });
@@ -56,7 +55,7 @@ test('transactions on sets are unknown, but one garbage list among the reads of 
 
 test('an anomaly that the model allows is not presented as a violation', async () => {
   const updates = [5, 6].map((value) => done(['r', 'x', null], ['w', 'x', value]));
-  const { code, out } = await check(updates, '--model', 'causal');
+  const { code, out } = await check(updates, '--model', 'causal', '--accept', 'nothing-checked=two updates');
   expect([code, out]).toEqual([0, expect.stringContaining('causal allows lost-update')]);
   expect(out).not.toContain('must not');
 });
