@@ -82,7 +82,7 @@ export function visibleCpu(): string {
 
 /**
  * Environment variables that stop common runtimes from using features beyond the model, for machines on which
- * `cpuid` cannot be trapped.
+ * `cpuid` cannot be trapped. A JVM gets flags instead.
  */
 const FEATURE_SWITCHES: Readonly<Record<string, string>> = {
   GLIBC_TUNABLES: `glibc.cpu.hwcaps=${['AVX512F', 'AVX512CD', 'AVX512BW', 'AVX512DQ', 'AVX512VL', 'ERMS', 'FSRM', 'RTM', 'XSAVEC'].map((name) => `-${name}`)}`,
@@ -90,10 +90,14 @@ const FEATURE_SWITCHES: Readonly<Record<string, string>> = {
   GODEBUG: 'cpu.adx=off,cpu.erms=off',
   // Clears RDRAND, and everything in leaf 7 but BMI1, AVX2 and BMI2.
   OPENSSL_ia32cap: '~0x4000000000000000:~0xfffffffffffffed7',
-  JAVA_TOOL_OPTIONS: '-XX:+IgnoreUnrecognizedVMOptions -XX:UseAVX=2 -XX:-UseSHA',
 };
+
+/** Whether programs would see the features of the real CPU, because the tracer cannot emulate `cpuid`. */
+export function needsFeatureSwitches(): boolean {
+  return IS_X86 && !emulatesCpu();
+}
 
 /** Returns the environment variables that hide CPU features from programs if the tracer cannot emulate `cpuid`. */
 export function cpuVariables(): Readonly<Record<string, string>> {
-  return IS_X86 && !emulatesCpu() ? FEATURE_SWITCHES : {};
+  return needsFeatureSwitches() ? FEATURE_SWITCHES : {};
 }

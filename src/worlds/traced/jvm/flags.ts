@@ -5,18 +5,19 @@ interface Flag {
   readonly unless: RegExp;
 }
 
-const VERIFICATION = /-Xverify|-(no)?verify|BytecodeVerification|-UnlockDiagnosticVMOptions/;
+const COMPILERS =
+  /TieredStopAtLevel|-TieredCompilation|CompilationMode|CICompilerCount|CodeHeapSize|JVMCI|jdk\.incubator\.vector/;
 
 /**
- * These flags only choose how methods are verified and compiled. No garbage collector is selected: a JVM that sees one CPU uses the
- * serial collector by itself.
+ * These flags only choose when and how methods are compiled. No flag may change what a program computes, or which classes and options
+ * the JVM accepts. No garbage collector is selected: a JVM that sees one CPU uses the serial collector by itself.
  */
 const FLAGS: readonly Flag[] = [
-  // A run is too short to repay the optimizing compiler. The Vector API is unusably slow without it.
-  {
-    flag: '-XX:TieredStopAtLevel=1',
-    unless: /TieredStopAtLevel|-TieredCompilation|CompilationMode|JVMCI|jdk\.incubator\.vector/,
-  },
+  // A run is too short to repay the optimizing compiler. The Vector API is unusably slow without it, and the JVM
+  // validates the number of compiler threads and the sizes of the code heaps against the compilers in use.
+  { flag: '-XX:TieredStopAtLevel=1', unless: COMPILERS },
+  // The flag above would shrink the code cache to a fifth, and a full cache can throw a VirtualMachineError.
+  { flag: '-XX:ReservedCodeCacheSize=240m', unless: new RegExp(`${COMPILERS.source}|CodeCacheSize|-Xint`) },
   // Threads switch only at system calls, so a background compiler cannot help a thread that computes.
   { flag: '-XX:-BackgroundCompilation', unless: /BackgroundCompilation|-Xbatch/ },
   // Each compilation then costs several ptrace stops, so compile only the hottest methods.
@@ -26,9 +27,12 @@ const FLAGS: readonly Flag[] = [
     flag: '-XX:-UseDynamicNumberOfCompilerThreads',
     unless: /UseDynamicNumberOfCompilerThreads/,
   },
-  // Each restart would verify the same classes again. Since JDK 9 the second flag needs the first.
-  { flag: '-XX:+UnlockDiagnosticVMOptions', unless: VERIFICATION },
-  { flag: '-XX:-BytecodeVerificationRemote', unless: VERIFICATION },
+];
+
+/** Flags that keep the compilers within the CPU model, for machines on which `cpuid` cannot be trapped. */
+const CPU_FLAGS: readonly Flag[] = [
+  { flag: '-XX:UseAVX=2', unless: /UseAVX|UseSSE/ },
+  { flag: '-XX:-UseSHA', unless: /UseSHA/ },
 ];
 
 /** The version's text names the compilers in use. */
@@ -36,11 +40,12 @@ const PRINTS_VERSION = /(?:^| )--?(?:show-?)?version(?: |$)/;
 
 /**
  * The flags that Momus adds. `options` is the text of all options that the user has given. `knows` tests whether the JVM has a flag
- * with this name, because it would not start with any other.
+ * with this name, because it would not start with any other. `seesRealCpu` adds the flags that hide CPU features.
  */
-export function flagsFor(options: string, knows: (name: string) => boolean): string[] {
+export function flagsFor(options: string, knows: (name: string) => boolean, seesRealCpu = false): string[] {
   if (PRINTS_VERSION.test(options)) return [];
-  return FLAGS.filter(({ unless }) => !unless.test(options))
+  return [...FLAGS, ...(seesRealCpu ? CPU_FLAGS : [])]
+    .filter(({ unless }) => !unless.test(options))
     .map(({ flag }) => flag)
     .filter((flag) => knows(flag.replace(/^-XX:[-+]?|=.*/g, '')));
 }

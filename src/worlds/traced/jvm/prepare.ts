@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
+import { needsFeatureSwitches } from '../../../core/runtime/cpu-model.ts';
 import { tryStat } from '../disk/real-files.ts';
 import type { MachineFiles } from '../kernel/files/machine-files.ts';
 import { unlessDamaged } from '../symbols/code-file.ts';
@@ -37,6 +38,6 @@ export function prepareJvm(files: MachineFiles, { path, args, variables, directo
     const libraries = librariesOf(path).map((library) => find(library).real);
     const knows = (name: string) =>
       libraries.some((library) => fileContains(library, Buffer.from(`${name}\0`)));
-    return flagsFor(options.join(' '), knows);
+    return flagsFor(options.join(' '), knows, needsFeatureSwitches());
   });
 }

@@ -3,6 +3,7 @@ import { flagsFor } from '../../../../src/worlds/traced/jvm/flags.ts';
 import { optionsOf } from '../../../../src/worlds/traced/jvm/launcher.ts';
 
 const C1_ONLY = '-XX:TieredStopAtLevel=1';
+const CODE_CACHE = '-XX:ReservedCodeCacheSize=240m';
 
 const reading = (files: Record<string, string>) => (path: string) => files[path] ?? '';
 
@@ -22,9 +23,12 @@ test.each([
   ['JAVA_TOOL_OPTIONS', ['Main'], ['JAVA_TOOL_OPTIONS=-Xmx64m -XX:-TieredCompilation']],
   ['JDK_JAVA_OPTIONS', ['Main'], ['JDK_JAVA_OPTIONS=@args']],
   ['_JAVA_OPTIONS', ['Main'], ['_JAVA_OPTIONS=-XX:TieredStopAtLevel=3']],
+  ['the number of compiler threads', ['-XX:CICompilerCount=1', 'Main'], []],
   ['nested files', ['@args', 'Main'], []],
-])('a choice of compilers in %s removes only that flag', (_, args, variables) => {
-  expect(flagsWith(args, variables)).toEqual(flagsWith(['Main']).filter((flag) => flag !== C1_ONLY));
+])('a choice of compilers in %s removes only the flags that depend on it', (_, args, variables) => {
+  expect(flagsWith(args, variables)).toEqual(
+    flagsWith(['Main']).filter((flag) => ![C1_ONLY, CODE_CACHE].includes(flag)),
+  );
 });
 
 test('comments, missing files, cycles and other variables remove no flag', () => {
@@ -39,6 +43,12 @@ test('a launcher that executes itself again gets no flag twice', () => {
 test('a JVM gets only the flags that it knows', () => {
   const knows = (name: string) => ['TieredStopAtLevel', 'BackgroundCompilation'].includes(name);
   expect(flagsFor('', knows)).toEqual([C1_ONLY, '-XX:-BackgroundCompilation']);
+});
+
+test('flags hide the features of a real CPU, unless the user chooses them', () => {
+  const cpuFlags = (options: string) => flagsFor(options, (name) => /^Use(AVX|SHA)$/.test(name), true);
+  expect(cpuFlags('Main')).toEqual(['-XX:UseAVX=2', '-XX:-UseSHA']);
+  expect(cpuFlags('-XX:UseAVX=3 Main')).toEqual(['-XX:-UseSHA']);
 });
 
 test('a JVM that prints its version gets no flags', () => {
