@@ -1,9 +1,7 @@
 import { ERRNO } from '../kernel/errno.ts';
+import { type AioRing, EVENT_BYTES } from './aio-ring.ts';
 import { Description, POLLIN } from './description.ts';
 import type { EventCounter } from './small.ts';
-
-/** The size of a `struct io_event`. */
-export const EVENT_BYTES = 32;
 
 const ONE = Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0);
 
@@ -22,23 +20,21 @@ export interface AioRequest {
 /** The completion queue of kernel AIO (io_setup(2)). It has no descriptor, but threads wait for it like for a description. */
 export class AioContext extends Description {
   readonly pending = new Set<AioRequest>();
-  /** Completions that the program has not fetched, each a `struct io_event`. */
-  readonly events: Buffer[] = [];
+  readonly ring: AioRing;
   isDestroyed = false;
-  private readonly capacity: number;
 
-  constructor(capacity: number) {
+  constructor(ring: AioRing) {
     super();
-    this.capacity = capacity;
+    this.ring = ring;
     this.hold();
   }
 
   get ready(): number {
-    return this.events.length > 0 ? POLLIN : 0;
+    return this.ring.length > 0 ? POLLIN : 0;
   }
 
   get isFull(): boolean {
-    return this.pending.size + this.events.length >= this.capacity;
+    return this.pending.size + this.ring.length >= this.ring.slots - 1;
   }
 
   begin(request: AioRequest): void {
@@ -53,7 +49,7 @@ export class AioContext extends Description {
     event.writeBigUInt64LE(request.data, 0);
     event.writeBigUInt64LE(BigInt(request.address), 8);
     event.writeBigInt64LE(BigInt(result), 16);
-    this.events.push(event);
+    this.ring.push(event);
     request.counter?.write(ONE);
     request.counter?.release();
     this.changed();

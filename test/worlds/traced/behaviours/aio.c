@@ -1,6 +1,7 @@
 // Kernel AIO: io_setup(2), io_submit(2), io_getevents(2), io_cancel(2) and io_destroy(2).
 #include "behaviours.h"
 #include <linux/aio_abi.h>
+#include <sys/timerfd.h>
 
 static aio_context_t context;
 static struct io_event events[4];
@@ -132,7 +133,66 @@ static void polls(void) {
   res("readable", events[0].res & POLLIN);
 }
 
-static const Behaviour BEHAVIOURS[] = {T(contexts), T(transfers), T(invalid_requests), T(completion_counter), T(waits_for_events), T(polls), {0}};
+// The context's ID is the address of its ring. The number of slots depends on the number of CPUs.
+struct ring {
+  unsigned id, slots, head, tail, magic, compatible, incompatible, header_length;
+  struct io_event events[];
+};
+
+static void ring_header(void) {
+  struct iocb block = request(IOCB_CMD_PWRITE, start(O_RDWR), "xy", 2, 0);
+  volatile struct ring *ring = (void *)context;
+  out("id=%u magic=%x features=%u,%u length=%u ", ring->id, ring->magic, ring->compatible, ring->incompatible, ring->header_length);
+  out("pages=%d ", (ring->slots + 1) % 128 == 0);
+  submit(&block);
+  submit(&block);
+  out("submitted=%u,%u ", ring->head, ring->tail);
+  fetch(1, 1, 0);
+  out("fetched=%u,%u ", ring->head, ring->tail);
+  aio_context_t second = 0, third = 0;
+  syscall(SYS_io_setup, 1, &second);
+  syscall(SYS_io_destroy, context);
+  syscall(SYS_io_setup, 1, &third);
+  out("ids=%u,%u ", ((struct ring *)second)->id, ((struct ring *)third)->id);
+}
+
+// Alternates between reaping in user space and io_getevents(2), until the ring has wrapped around.
+static void reaps_from_ring(void) {
+  struct iocb block = request(IOCB_CMD_PWRITE, start(O_RDWR), "xy", 2, 0);
+  volatile struct ring *ring = (void *)context;
+  int wrong = 0;
+  for (unsigned i = 0; i < ring->slots + 9; i++) {
+    block.aio_data = i;
+    wrong += submit(&block) != 1;
+    if (i % 5 == 0) fetch(1, 1, 0);
+    else {
+      events[0] = ring->events[ring->head];
+      ring->head = (ring->head + 1) % ring->slots;
+    }
+    wrong += events[0].data != i || events[0].res != 2 || events[0].obj != (long)&block;
+  }
+  out("wrong=%d head=%u tail=%u ", wrong, ring->head, ring->tail);
+  res("left", fetch(0, 4, 0));
+  while (submit(&block) == 1) {}
+  res("full", submit(&block));
+  ring->head = ring->tail;
+  res("reaped", submit(&block));
+}
+
+// Seastar spins on the header until the poll of a timer completes.
+static void spins_on_ring(void) {
+  start(O_RDWR);
+  volatile struct ring *ring = (void *)context;
+  int timer = timerfd_create(CLOCK_MONOTONIC, 0);
+  struct iocb block = request(IOCB_CMD_POLL, timer, (void *)POLLIN, 0, 0);
+  timerfd_settime(timer, 0, &(struct itimerspec){.it_value.tv_nsec = 500000}, 0);
+  submit(&block);
+  while (ring->head == ring->tail) {}
+  out("tail=%u readable=%lld ", ring->tail, ring->events[0].res & POLLIN);
+}
+
+static const Behaviour BEHAVIOURS[] = {T(contexts), T(transfers), T(invalid_requests), T(completion_counter), T(waits_for_events), T(polls),
+                                      T(ring_header), T(reaps_from_ring), T(spins_on_ring), {0}};
 
 int main(int count, char **arguments) {
   return run_behaviours(BEHAVIOURS, count, arguments);

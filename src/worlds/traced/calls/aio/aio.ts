@@ -1,4 +1,5 @@
-import { AioContext, type AioRequest, EVENT_BYTES } from '../../descriptors/aio-context.ts';
+import { AioContext, type AioRequest } from '../../descriptors/aio-context.ts';
+import { AioRing, EVENT_BYTES, type RingMemory, ringBytesFor } from '../../descriptors/aio-ring.ts';
 import { type Description, eventsFor, POLLIN, POLLOUT } from '../../descriptors/description.ts';
 import { EventCounter } from '../../descriptors/small.ts';
 import { CallError } from '../../kernel/call-error.ts';
@@ -9,8 +10,6 @@ import type { Handler, HandlerTable } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
 import { type ControlBlock, IOCB_CMD, readControlBlock } from './control-block.ts';
 import { startFileRequest } from './file-requests.ts';
-
-const PAGE_BYTES = 4_096;
 
 /** Linux's default for `fs.aio-max-nr`. */
 const MAX_EVENTS = 65_536;
@@ -33,10 +32,15 @@ function contextOf(thread: Thread): AioContext {
   return context;
 }
 
-/** The number of events that fit in Linux's ring on a machine with one CPU. The ring has a header, and fills whole pages. */
-function capacityFor(events: number): number {
-  const pages = Math.ceil(((2 * Math.max(events, 4) + 3) * EVENT_BYTES) / PAGE_BYTES);
-  return (pages * PAGE_BYTES) / EVENT_BYTES - 2;
+/** The current address space of a process, through whichever of its threads is still alive. */
+function memoryOf(process: Process): RingMemory {
+  const { instructions } = process;
+  const liveThread = () =>
+    process.instructions === instructions ? process.threads.values().next().value : undefined;
+  return {
+    read: (address, length) => liveThread()?.read(address, length) ?? Buffer.alloc(0),
+    write: (address, bytes) => liveThread()?.write(address, bytes),
+  };
 }
 
 const setUp: Handler = (thread) => {
@@ -44,16 +48,21 @@ const setUp: Handler = (thread) => {
   const id = thread.copy(pointer, 8);
   if (id.readBigUInt64LE(0) !== 0n || events === 0) return ERRNO.EINVAL;
   if (events > MAX_EVENTS) return events > 2 ** 22 ? ERRNO.EINVAL : ERRNO.EAGAIN;
-  // The ID is the address of the ring. Libraries read events from there only if it has a magic number, and otherwise call io_getevents.
-  const [PROT_READ, MAP_PRIVATE_ANONYMOUS] = [1, 0x22];
-  const ring = thread.native(
-    { 0: 0, 1: PAGE_BYTES, 2: PROT_READ, 3: MAP_PRIVATE_ANONYMOUS, 4: -1, 5: 0 },
+  const [PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS] = [3, 0x22];
+  const bytes = ringBytesFor(events);
+  const address = thread.native(
+    { 0: 0, 1: bytes, 2: PROT_READ_WRITE, 3: MAP_PRIVATE_ANONYMOUS, 4: -1, 5: 0 },
     CALL.mmap,
   );
-  if (ring < 0) return ring;
-  id.writeBigUInt64LE(BigInt(ring));
+  if (address < 0) return address;
+  // The ID is the address of the ring.
+  id.writeBigUInt64LE(BigInt(address));
   thread.put(pointer, id);
-  contextsOf(thread).set(ring, new AioContext(capacityFor(events)));
+  const all = contextsOf(thread);
+  const taken = new Set([...all.values()].map(({ ring }) => ring.id));
+  let index = 0;
+  while (taken.has(index)) index++;
+  all.set(address, new AioContext(new AioRing(memoryOf(thread.process), address, bytes, index)));
   return 0;
 };
 
@@ -65,7 +74,7 @@ const destroy: Handler = (thread) => {
   thread.isSyncing = true;
   if (context.pending.size > 0) return thread.waitFor([context]);
   contextsOf(thread).delete(id);
-  return thread.native({ 0: id, 1: PAGE_BYTES }, CALL.munmap);
+  return thread.native({ 0: id, 1: context.ring.bytes }, CALL.munmap);
 };
 
 /** Returns the number of accepted requests, or the error of the first request. */
@@ -152,10 +161,10 @@ function getEvents(thread: Thread): Outcome {
   const duration = timeout === 0 ? null : thread.readDuration(timeout);
   if (min < 0 || max < min) return ERRNO.EINVAL;
   const context = contextOf(thread);
-  const events = context.events.slice(0, max - thread.done);
+  const events = context.ring.peek(max - thread.done);
   const address = thread.argument(3) + thread.done * EVENT_BYTES;
   if (events.length > 0 && !thread.write(address, Buffer.concat(events))) return thread.done || ERRNO.EFAULT;
-  context.events.splice(0, events.length);
+  context.ring.drop(events.length);
   thread.done += events.length;
   if (thread.done >= min || duration === 0 || thread.hasTimedOut) return thread.done;
   thread.onInterrupt = () => thread.done || null;
