@@ -58,19 +58,6 @@ describe.runIf((await whyNoVirtualTime()) === undefined)('the files of a snapsho
     }
   });
 
-  test('can be saved again while a program maps one whose name was restored', async () => {
-    const { mapFile } = await import('../../../src/worlds/traced/trace/libc.ts');
-    const { specialMappingsOf } = await import('../../../src/worlds/traced/snapshot/shared-memory.ts');
-    const { root, save } = await prepared('relinked');
-    const mapping = mapFile(join(root, 'db'), 1);
-    const saved = save();
-    rmSync(join(root, 'db'));
-    expect(() => specialMappingsOf(process.pid)).toThrow('cannot be restored');
-    saved.restore(() => false);
-    expect(() => specialMappingsOf(process.pid)).not.toThrow();
-    mapping.unmap();
-  });
-
   test('are restored after a write that keeps the size, also through a mapping', async () => {
     const { mapFile } = await import('../../../src/worlds/traced/trace/libc.ts');
     const { root, save } = await prepared('in-place');

@@ -1,5 +1,6 @@
 import { readlinkSync } from 'node:fs';
 import { invariant } from '../../../core/faults/invariant.ts';
+import { detailedRegionsOf } from '../../../core/runtime/regions.ts';
 import type { LinuxProcess } from '../kernel/process.ts';
 import { RLIMIT_CPU } from '../kernel/resource-limits.ts';
 import { SIGKILL } from '../kernel/signals.ts';
@@ -7,8 +8,9 @@ import { gadgetIn } from '../trace/launch.ts';
 import { kill, limitOf, ptrace } from '../trace/libc.ts';
 import { checkedCall } from '../trace/system-calls.ts';
 import { Tracee } from '../trace/tracee.ts';
+import { type FileMapping, restoreFileMappings, saveFileMappings } from './file-mappings.ts';
 import { Injector } from './injector.ts';
-import { type OpenFile, openFilesOf, releaseLocks, reopen, rewind, takeLocks } from './open-files.ts';
+import { type OpenFile, openFilesOf, releaseLocks, takeLocks } from './open-files.ts';
 import { disarm, SavedThread } from './saved-thread.ts';
 import { type Mapping, type Pages, restorePages, savePages, specialMappingsOf } from './shared-memory.ts';
 
@@ -31,6 +33,8 @@ const FORK_ADVICE = [
 /** A traced process in a snapshot. Its memory is preserved in the template, a stopped single-threaded fork. */
 export class FrozenProcess {
   readonly files: readonly OpenFile[];
+  /** The mappings of the run's files. */
+  readonly fileMappings: readonly FileMapping[];
   /** The PID of the template, or 0 before `createTemplate`. */
   template = 0;
   private readonly process: LinuxProcess;
@@ -40,8 +44,8 @@ export class FrozenProcess {
   private readonly directory: string;
   private readonly gadget: number;
 
-  /** Reads the state of a process without changing it. Throws if it cannot be copied at this moment. */
-  constructor(process: LinuxProcess) {
+  /** Reads the state of a process without changing it. Throws if it cannot be copied at this moment. `mayChange` tests whether runs can change a real path. */
+  constructor(process: LinuxProcess, mayChange: (path: string) => boolean) {
     const { realId, threads, firstThread, released, isNew } = process;
     if (released !== null || isNew || [...threads][0] !== firstThread)
       throw new Error(`${process.name} is starting or exiting`);
@@ -50,8 +54,16 @@ export class FrozenProcess {
     this.directory = readlinkSync(`/proc/${realId}/cwd`);
     if (this.directory.endsWith(' (deleted)') || this.files.some(({ path }) => /^\/proc\/\d/.test(path)))
       throw new Error(`${process.name} uses a path that its copy would not have`);
+    // Linux would refuse writes to the executable for as long as the template exists (ETXTBSY).
+    if (mayChange(readlinkSync(`/proc/${realId}/exe`)))
+      throw new Error(`${process.name} runs a file that a run may overwrite`);
     this.threads = [...threads].map((thread) => new SavedThread(thread));
-    this.mappings = specialMappingsOf(realId);
+    const regions = detailedRegionsOf(realId);
+    this.mappings = specialMappingsOf(regions);
+    this.fileMappings = saveFileMappings(
+      realId,
+      regions.filter(({ name }) => mayChange(name)),
+    );
     this.gadget = gadgetIn(realId);
   }
 
@@ -89,10 +101,10 @@ export class FrozenProcess {
   }
 
   /**
-   * Replaces the original with a new copy of the template. `isShared` decides whether a descriptor keeps the template's open file description.
+   * Replaces the original with a new copy of the template. `restoreFile` restores one of its descriptors.
    * `cores` is the CPU affinity of the tracer.
    */
-  thaw(isShared: (file: OpenFile) => boolean, cores: Buffer): void {
+  thaw(restoreFile: (copy: Injector, file: OpenFile) => void, cores: Buffer): void {
     const { size } = this.process.threads;
     invariant(size === this.threads.length, 'a snapshot restores every thread', this.threads.length, size);
     const template = this.injector(this.template);
@@ -102,10 +114,13 @@ export class FrozenProcess {
     detach(template);
     // Reset the soft limit, which the kernel has raised with each SIGXCPU, because the copy's CPU time starts at zero.
     limitOf(leader.tid, RLIMIT_CPU, { soft: 1n, hard: limitOf(leader.tid, RLIMIT_CPU).hard });
+    // With Yama, this lets the other copies take descriptors from this one.
+    leader.attempt('prctl', PR_SET_PTRACER, leader.call('getppid'));
+    restoreFileMappings(leader, this.fileMappings);
     this.advise(leader, 'set');
     for (const [mapping, pages] of this.pages) restorePages(leader, mapping, pages);
     leader.call('chdir', leader.page.put(Buffer.from(`${this.directory}\0`)));
-    for (const file of this.files) (isShared(file) ? rewind : reopen)(leader, file);
+    for (const file of this.files) restoreFile(leader, file);
     for (const file of this.files) takeLocks(leader, file);
     const copies = this.threads.map(({ thread: { clearChildTid } }, i) =>
       i === 0 ? leader : leader.clone(NEW_THREAD | (clearChildTid ? CLONE_CHILD_CLEARTID : 0), clearChildTid),

@@ -1,12 +1,22 @@
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { forgetOpenStates } from '../disk/open-state.ts';
 import { O_PATH } from '../kernel/files/open-flags.ts';
 import { pinToCore } from '../trace/core.ts';
 import { checkedCall } from '../trace/system-calls.ts';
 import { FrozenProcess } from './frozen-process.ts';
-import { SCRATCH_BYTES } from './injector.ts';
-import { type OpenFile, openFilesOf, reopenHere, sharedAmong } from './open-files.ts';
+import { type Injector, SCRATCH_BYTES } from './injector.ts';
+import {
+  DELETED,
+  hasSavedPath,
+  type OpenFile,
+  openFilesOf,
+  reopen,
+  reopenHere,
+  reshare,
+  rewind,
+  sharedAmong,
+} from './open-files.ts';
 import { SavedContent } from './saved-content.ts';
 import { SavedFiles } from './saved-files.ts';
 import type { TracedRun } from './traced-run.ts';
@@ -21,11 +31,11 @@ const LATEST_FILES = new WeakMap<TracedRun, SavedFiles>();
 export class FrozenRun {
   private readonly run: TracedRun;
   private readonly processes: readonly FrozenProcess[];
-  private readonly shared: ReadonlySet<OpenFile>;
+  private readonly shared: ReadonlyMap<OpenFile, OpenFile>;
   /** The files of the run that Momus itself has open. */
   private readonly momusFiles: readonly OpenFile[];
   private readonly files: SavedFiles;
-  /** Unlinked files that are still open, each with a descriptor of this process. */
+  /** Unlinked files that are still open or mapped, each with a descriptor of this process. */
   private readonly removed: { readonly fd: number; readonly content: SavedContent }[] = [];
 
   /** Reads the state of a run. Throws if it cannot be restored; the run then continues unchanged. */
@@ -35,7 +45,7 @@ export class FrozenRun {
     const originals = kernels.flatMap(({ processes }) => [...processes.values()]);
     if (new Set(originals.map(({ table }) => table)).size < originals.length)
       throw new Error('processes share their descriptors');
-    this.processes = originals.map((process) => new FrozenProcess(process));
+    this.processes = originals.map((process) => new FrozenProcess(process, (path) => this.contains(path)));
     const open = this.processes.flatMap(({ files }) => files);
     this.shared = sharedAmong(open);
     forgetOpenStates();
@@ -49,7 +59,13 @@ export class FrozenRun {
     this.files = new SavedFiles(roots, join(folder, '.attic'), pinned, LATEST_FILES.get(run));
     LATEST_FILES.set(run, this.files);
     try {
-      for (const file of [...open, ...this.momusFiles]) if (file.isRemoved) this.saveRemoved(file);
+      for (const { pid, fd, isRemoved } of [...open, ...this.momusFiles])
+        if (isRemoved) this.saveRemoved(`/proc/${pid}/fd/${fd}`);
+      // An unlinked file that is only mapped can still change, if an earlier snapshot gives it back its name.
+      const regions = this.processes.flatMap(({ fileMappings }) => fileMappings.map(({ region }) => region));
+      const unlinked = regions.filter(({ name }) => name.endsWith(DELETED));
+      for (const path of new Set(unlinked.map(({ inode }) => this.files.linkTo(inode))))
+        if (existsSync(path)) this.saveRemoved(path);
     } catch (error) {
       this.closeRemoved();
       throw error;
@@ -91,11 +107,20 @@ export class FrozenRun {
     run.unpinCpu = pinToCore();
     const cores = Buffer.allocUnsafeSlow(CORES_BYTES).fill(0);
     checkedCall('sched_getaffinity', 0, cores.length, cores);
-    // Files of the real machine, such as libraries, need not be reopened, because they are never renamed or written.
-    const isShared = (file: OpenFile) =>
-      this.shared.has(file) || (!this.contains(file.path) && file.locks.length === 0);
+    const reopenedIn = new Map<OpenFile, number>();
+    const restoreFile = (copy: Injector, file: OpenFile) => {
+      const first = this.shared.get(file);
+      // Files of the real machine, such as libraries, need not be reopened, because they are never renamed or written.
+      const isIntact = first
+        ? hasSavedPath(copy, file)
+        : !this.contains(file.path) && file.locks.length === 0;
+      if (isIntact) return rewind(copy, file);
+      if (first && first !== file) return reshare(copy, file, { pid: reopenedIn.get(first)!, fd: first.fd });
+      reopen(copy, file);
+      reopenedIn.set(file, copy.tid);
+    };
     this.preservingPages(() => {
-      for (const process of this.processes) process.thaw(isShared, cores);
+      for (const process of this.processes) process.thaw(restoreFile, cores);
     });
     for (const kernel of run.kernels) {
       kernel.renumber();
@@ -107,8 +132,7 @@ export class FrozenRun {
     return path.startsWith(`${this.run.folder}/`);
   }
 
-  private saveRemoved({ pid, fd }: OpenFile): void {
-    const path = `/proc/${pid}/fd/${fd}`;
+  private saveRemoved(path: string): void {
     const content = new SavedContent(path);
     this.removed.push({ fd: openSync(path, 'r'), content });
   }

@@ -65,14 +65,17 @@ function lockOf(line: string): Lock {
   return { kind, mode, start, length: last === 'EOF' ? 0n : BigInt(last) - start + 1n };
 }
 
-/** Returns the descriptors that share their open file description with another descriptor. Throws if a shared description owns a lock. */
-export function sharedAmong(files: readonly OpenFile[]): Set<OpenFile> {
+/**
+ * Maps each descriptor that shares its open file description to the first descriptor with that description. Throws if a shared
+ * description owns a lock.
+ */
+export function sharedAmong(files: readonly OpenFile[]): Map<OpenFile, OpenFile> {
   const isSame = (a: OpenFile, b: OpenFile) =>
-    a !== b && a.inode === b.inode && checkedCall('kcmp', a.pid, b.pid, KCMP_FILE, a.fd, b.fd) === 0;
-  const shared = files.filter((file) => files.some((other) => isSame(file, other)));
+    a.inode === b.inode && checkedCall('kcmp', a.pid, b.pid, KCMP_FILE, a.fd, b.fd) === 0;
+  const shared = files.filter((file) => files.some((other) => other !== file && isSame(file, other)));
   if (shared.some(({ locks }) => locks.some(isOwnedByDescription)))
     throw new Error('a shared file is locked');
-  return new Set(shared);
+  return new Map(shared.map((file) => [file, shared.find((other) => isSame(file, other))!]));
 }
 
 function isOwnedByDescription({ kind }: Lock): boolean {
@@ -101,14 +104,33 @@ function setLock(process: Injector, fd: number, { kind, mode, start, length }: L
   process.call('fcntl', fd, kind === 'POSIX' ? F_SETLK : F_OFD_SETLK, process.page.put(flock));
 }
 
+/** Opens a real path in a process, and returns the descriptor. */
+export function openIn(process: Injector, path: string, flags: number): number {
+  return process.call('openat', AT_FDCWD, process.page.put(Buffer.from(`${path}\0`)), flags, 0);
+}
+
 /** Gives a copied process its own open file description, so that its locks and offsets do not outlive it. */
 export function reopen(process: Injector, file: OpenFile): void {
-  const { fd, position, flags } = file;
   const { path, how } = howToOpen(file);
-  const opened = process.call('openat', AT_FDCWD, process.page.put(Buffer.from(`${path}\0`)), how, 0);
+  moveTo(process, openIn(process, path, how), file);
+  if (file.position !== 0) process.call('lseek', file.fd, file.position, 0);
+}
+
+/** Makes a descriptor of a copied process share the description of `source`, which may belong to another copy. */
+export function reshare(process: Injector, file: OpenFile, source: Pick<OpenFile, 'pid' | 'fd'>): void {
+  const pidfd = process.call('pidfd_open', source.pid, 0);
+  moveTo(process, process.call('pidfd_getfd', pidfd, source.fd, 0), file);
+  process.call('close', pidfd);
+}
+
+function moveTo(process: Injector, opened: number, { fd, flags }: OpenFile): void {
   process.call('dup3', opened, fd, flags & O_CLOEXEC);
   process.call('close', opened);
-  if (position !== 0) process.call('lseek', fd, position, 0);
+}
+
+/** Whether the description that a copy has from its template still has its path. Linux never takes back the mark of an unlinked name. */
+export function hasSavedPath(process: Injector, { fd, path, isRemoved }: OpenFile): boolean {
+  return isRemoved || readlinkSync(`/proc/${process.tid}/fd/${fd}`) === path;
 }
 
 /** Resets the open file description that a copy shares with its template. */

@@ -89,6 +89,11 @@ export class SavedFiles {
     }
   }
 
+  /** The path of the link that a snapshot of this run holds to a file, if any has saved it. */
+  linkTo(inode: number | string): string {
+    return join(this.attic, `file-${inode}`);
+  }
+
   private recreate(path: string): void {
     const entry = this.entries.get(path)!;
     if (!this.originals.has(path)) this.originals.set(path, entry.stats);
@@ -136,7 +141,7 @@ export class SavedFiles {
   }
 
   private inAttic(stats: Stats): string {
-    return join(this.attic, `${stats.isDirectory() ? 'directory' : 'file'}-${stats.ino}`);
+    return stats.isDirectory() ? join(this.attic, `directory-${stats.ino}`) : this.linkTo(stats.ino);
   }
 }
 

@@ -1,5 +1,4 @@
-import { detailedRegionsOf } from '../../../core/runtime/regions.ts';
-import { tryLstat } from '../disk/real-files.ts';
+import type { DetailedRegion } from '../../../core/runtime/regions.ts';
 import { readMemory, writeMemory } from '../trace/libc.ts';
 import { type Injector, SCRATCH_BYTES } from './injector.ts';
 import { DELETED } from './open-files.ts';
@@ -19,15 +18,21 @@ export interface Mapping {
   readonly anonymous: string | null;
 }
 
-/** Resident pages of shared anonymous memory. */
+/** Saved pages of a mapping. */
 export type Pages = readonly { readonly offset: number; readonly bytes: Buffer }[];
 
+/** The `VmFlags` of a region (proc(5)). */
+export function vmFlagsOf({ details }: DetailedRegion): string[] {
+  return /^VmFlags:(.*)/m.exec(details)![1]!.trim().split(' ');
+}
+
 /** Lists the mappings of a process that `fork` shares, omits or wipes. Throws for shared memory that cannot be restored. */
-export function specialMappingsOf(pid: number): Mapping[] {
-  return detailedRegionsOf(pid).flatMap(({ start, end, offset, device, inode, name: path, details }) => {
-    const flags = /^VmFlags:(.*)/m.exec(details)![1]!.trim().split(' ');
+export function specialMappingsOf(regions: readonly DetailedRegion[]): Mapping[] {
+  return regions.flatMap((region) => {
+    const { start, end, offset, device, inode, name: path, details } = region;
+    const flags = vmFlagsOf(region);
     // Only shared memory without a file name needs saving here. `SavedFiles` restores the mapped files that have names.
-    const isNameless = flags.includes('sh') && flags.includes('mw') && isUnlinked(path, inode);
+    const isNameless = flags.includes('sh') && flags.includes('mw') && path.endsWith(DELETED);
     if (
       isNameless &&
       (path !== '/dev/zero (deleted)' || !flags.includes('wr') || /^Swap: +[1-9]/m.test(details))
@@ -39,11 +44,6 @@ export function specialMappingsOf(pid: number): Mapping[] {
       { start, length, flags, anonymous: isNameless ? `${offset} ${device} ${inode} ${length}` : null },
     ];
   });
-}
-
-/** Linux keeps marking a mapping as deleted after `SavedFiles` has restored the name of its file. */
-function isUnlinked(path: string, inode: string): boolean {
-  return path.endsWith(DELETED) && String(tryLstat(path.slice(0, -DELETED.length))?.ino) !== inode;
 }
 
 /**
