@@ -99,3 +99,10 @@ test('objects that concurrent threads write on one line are read separately', ()
   appendFileSync(path, text);
   expect(file.take()).toEqual(objects);
 });
+
+test('the Go SDK’s complaint about a build without cgo is no assertion of the program', () => {
+  const line = assertion('Always', 'Go application under test compiled with CGO enabled', {
+    condition: false,
+  });
+  expect(new LineReader('shop', 'lines/1').read(line)).toBeNull();
+});

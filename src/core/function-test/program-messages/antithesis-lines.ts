@@ -24,6 +24,12 @@ export const SETUP_COMPLETE = 'setup complete';
 /** SDK metadata and search guidance are ignored. Guidance always comes with an assertion, which has all that Momus needs. */
 const IGNORED_KINDS: readonly string[] = ['antithesis_sdk', 'antithesis_guidance'];
 
+/**
+ * An assertion that the Go SDK (0.8 and later) fails about its own build, because Antithesis needs cgo to measure coverage. It says
+ * nothing about the program.
+ */
+const BUILT_WITH_CGO = 'Go application under test compiled with CGO enabled';
+
 /** Parses a line from an Antithesis SDK, which is an object with one field. Returns null for lines that are ignored. */
 export function readAntithesisLine(kind: string, payload: unknown): Note | null {
   if (IGNORED_KINDS.includes(kind)) return null;
@@ -34,7 +40,7 @@ export function readAntithesisLine(kind: string, payload: unknown): Note | null 
   const parsed = ASSERTION.safeParse(payload);
   if (!parsed.success) throw new Error(z.prettifyError(parsed.error).replaceAll(/\s+/g, ' '));
   const { hit, must_hit, assert_type, message, condition, location, details } = parsed.data;
-  if (!hit && !must_hit) return null;
+  if ((!hit && !must_hit) || message === BUILT_WITH_CGO) return null;
   const reachability = must_hit ? 'reachable' : 'unreachable';
   const promise = assert_type === 'reachability' ? reachability : assert_type;
   // The condition of `unreachable` is true in some SDKs and false in others.
