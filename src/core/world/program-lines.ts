@@ -8,6 +8,14 @@ export const OUTPUT_FILE_VARIABLE = 'MOMUS_OUTPUT';
 /** The equivalent variable of the Antithesis SDKs. */
 export const ANTITHESIS_LINES_TO = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 
+/** The value of `ANTITHESIS_OUTPUT_DIR` in every Compose service. Workloads often assert only if that variable is set. */
+export const ANTITHESIS_OUTPUT_DIR = '/dev/antithesis';
+
+/** The files in that directory to which programs write their lines. Older suites use the second name. */
+export const ANTITHESIS_OUTPUT_FILES = ['sdk.jsonl', 'sdk.json'].map(
+  (name) => `${ANTITHESIS_OUTPUT_DIR}/${name}`,
+);
+
 /** If this library exists, Antithesis's SDKs report to it instead. */
 export const ANTITHESIS_LIBRARY = '/usr/lib/libvoidstar.so';
 

@@ -3,6 +3,9 @@ import type { NodeId } from '../faults/fault.ts';
 /** The directory of an image that holds Antithesis test templates, each in a subdirectory. */
 export const TEMPLATES = '/opt/antithesis/test/v1';
 
+/** The directory of an image that holds, or links to, the sources whose assertions Antithesis catalogs. */
+export const CATALOG = '/opt/antithesis/catalog';
+
 /** The event that a program writes, through `$ANTITHESIS_STOP_FAULTS`, to request a quiet period. */
 export const STOP_FAULTS = 'antithesis_stop_faults';
 
@@ -28,9 +31,20 @@ export interface TestCommand {
   readonly kind: CommandKind;
 }
 
-/** The test commands of a compose project, and control over their processes. */
-export interface TestSuite {
+/** The Python files of a host whose assertions must be declared, because they may never run. */
+export interface CatalogSources {
+  readonly host: NodeId;
+  readonly files: readonly string[];
+}
+
+/** The parts of an Antithesis test suite that are files of its services. */
+export interface SuiteContent {
   readonly commands: readonly TestCommand[];
+  readonly catalogs: readonly CatalogSources[];
+}
+
+/** A test suite, and control over the processes of its commands. */
+export interface TestSuite extends SuiteContent {
   /** Whether a fault has killed the host's service, and has not restarted it yet. */
   isDown(host: NodeId): boolean;
   /** Sends SIGKILL to the processes of every running test command whose path `select` accepts. */

@@ -1,4 +1,5 @@
 import { literal } from '../../core/text/literal.ts';
+import type { SuiteKind } from './detect-suite.ts';
 import { sharedVolumes } from './host/storage.ts';
 import type { ComposeProject, ComposeService } from './project.ts';
 
@@ -61,8 +62,19 @@ export function readAllScript({ image, build, environment }: ComposeService): re
   return isRootUnknown && !['USER', 'PASSWORD', 'DATABASE'].every(has) ? null : READ_MYSQL;
 }
 
-/** Generates a test that runs the Antithesis test templates of the services in `file`. */
-export function templateTest(file: string): string {
+/** Generates a test that runs the Antithesis test suite in `file`. */
+export function suiteTest(file: string, kind: SuiteKind): string {
+  if (kind === 'self-driving')
+    return `import { test } from 'momus/test';
+
+// The services run their own workload, and each seed chooses the faults. Try more seeds with --runs.
+test.each(10)('the assertions of the suite hold', async ({ compose }) => {
+  await compose(${literal(file)}, {
+    // Antithesis kills containers only on request. To kill your servers, add \`kill: ['NAME', ...]\`.
+    templates: { for: '2 min', faults: { partition: true, packet: true, pause: true } },
+  });
+});
+`;
   return `import { test } from 'momus/test';
 
 // Each seed chooses a template, the order of its commands, and the faults. Try more seeds with --runs.

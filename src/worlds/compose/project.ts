@@ -51,6 +51,10 @@ export interface ComposeService {
   readonly aliases: readonly string[];
   /** Its networks, each with its aliases on that network. Services that share no network cannot reach each other. */
   readonly networks: Readonly<Record<string, readonly string[]>>;
+  /** Its IPv4 addresses, one for each of its networks that has a subnet or gives it a static address. */
+  readonly addresses: readonly string[];
+  /** The commands that run in its container after its first start. */
+  readonly postStart: readonly Hook[];
   /** Host names that only this service resolves, each mapped to another service or an address. */
   readonly links: readonly (readonly [name: string, to: string])[];
   /** The restart policy after the service exits on its own. */
@@ -70,6 +74,15 @@ export interface ComposeService {
   /** Kernel settings of its own network and IPC namespaces. */
   readonly sysctls: Readonly<Record<string, string>>;
   readonly ulimits: readonly (readonly [name: string, soft: string, hard: string])[];
+}
+
+/** A lifecycle hook. Null means the service's own setting. */
+export interface Hook {
+  readonly command: readonly string[];
+  readonly user: string | null;
+  readonly workingDir: string | null;
+  /** Variables in addition to those of the service. */
+  readonly environment: Readonly<Record<string, string>>;
 }
 
 export interface Build {

@@ -72,7 +72,11 @@ function composeDeployment(
   const bringUp = (cluster: Cluster) =>
     startInOrder(
       project,
-      (service) => cluster.start(service),
+      async (service) => {
+        await cluster.start(service);
+        // The readiness check runs the hooks, which must end before dependent services start.
+        if (stack.services.get(service)!.container.postStart.length > 0) await cluster.ready(service);
+      },
       (service) => cluster.ready(service),
     );
   return {

@@ -161,13 +161,12 @@ test('what no host can have is refused, each with its place and the reason', () 
     devices: ["/dev/sda:/dev/sda"]
   d:
     image: d
-    networks: { frnt: , back: { ipv4_address: 10.5.0.5 } }
+    networks: { frnt: , back: { ipv4_address: 10.5.0.500 } }
     volumes:
       - /var/run/docker.sock:/var/run/docker.sock
   e:
     image: e
     network_mode: container:other
-    environment: [PEER=10.5.0.5:80]
 networks: { front: , back: }
 `),
   ).toEqual([
@@ -178,7 +177,38 @@ networks: { front: , back: }
     ),
     expect.stringMatching(/^compose.yaml:10:9: .*container engine's socket/),
     expect.stringMatching(/^compose.yaml:8:17: unknown network frnt \(did you mean "front"\?\)/),
-    expect.stringMatching(/^compose.yaml:8:25: ipv4_address: static addresses are not supported/),
+    expect.stringMatching(/^compose.yaml:8:33: ipv4_address: 10.5.0.500 is not an IPv4 address/),
+  ]);
+});
+
+const IPAM = (config: string) => `networks: { default: { ipam: { config: [${config}] } }, back: }`;
+
+test.each([
+  ['{ subnet: 10.5.0.0/24 }', ['10.5.0.3', '10.5.0.4']],
+  ['{ subnet: "fd00::/64" }, { subnet: 10.5.0.0/24, gateway: 10.5.0.254 }', ['10.5.0.1', '10.5.0.3']],
+  [
+    '{ subnet: 10.5.0.0/16, ip_range: 10.5.7.0/24, gateway: 10.5.0.1, aux_addresses: { a: 10.5.7.1 } }',
+    ['10.5.7.0', '10.5.7.2'],
+  ],
+])('services without a static address get the free addresses of %s', (config, expected) => {
+  const { services } = read(`services:
+  a: { image: a, scale: 2 }
+  b: { image: b, networks: { default: { ipv4_address: 10.5.0.2 }, back: { ipv4_address: 172.20.0.9 } } }
+  c: { image: c, networks: [back] }
+${IPAM(config)}`);
+  expect(services.map(({ addresses }) => addresses.join())).toEqual([...expected, '10.5.0.2,172.20.0.9', '']);
+});
+
+test.each([
+  ['scale: 2, networks: { back: { ipv4_address: 10.5.0.2 } }', '', 'both a and a-2 would have 10.5.0.2'],
+  ['scale: 2', '{ subnet: 10.5.0.0/30 }', 'the subnet of the network default has no free address left'],
+  ['scale: 1', '{ subnet: 10.5.0.0/33 }', 'subnet: expected a range such as 10.5.0.0/16'],
+  ['post_start: [{ user: root }]', '', 'a hook needs a command'],
+  ['post_start: [{ command: id, privileged: true }]', '', 'full control of this machine'],
+  ['post_start: [{ command: id, usr: root }]', '', 'did you mean "user"'],
+])('a service with %s %s is rejected', (settings, config, message) => {
+  expect(refusal(`services: { a: { image: a, ${settings} } }\n${IPAM(config)}`)).toEqual([
+    expect.stringContaining(message),
   ]);
 });
 

@@ -30,7 +30,7 @@ function madeBy(script: string, stopSignal = 15) {
       ...{ isJob: false, isAwaited: false, hostsEntries: [], unreachableHosts: [], published: [] },
       container: {
         ...{ service, command: ['bash', '-c', `${script}\ntrap 'exit 0' TERM; sleep 1000 & wait`] },
-        ...{ dataFolders: ['/data'], health: null, exposed: [], mounts: [], stopSignal },
+        ...{ dataFolders: ['/data'], health: null, exposed: [], mounts: [], postStart: [], stopSignal },
       } as never,
     },
   });

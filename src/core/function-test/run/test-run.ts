@@ -100,7 +100,7 @@ export class TestRun {
   /** When each call of `faults(...)` began. */
   private readonly faultStartTimes: Nanos[] = [];
   private readonly operations = new OperationCounts();
-  private readonly signals = new Signals();
+  readonly signals = new Signals();
   /** The call of `faults(...)` in progress. */
   private activeFaults: { readonly began: Nanos; readonly lasts: Nanos } | null = null;
   /** Faults that `faults(...)` has injected. */

@@ -4,8 +4,10 @@ import type { Ledger } from '../../ledger/ledger.ts';
 import { didYouMean } from '../../text/did-you-mean.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import { MILLISECOND } from '../../world/nanos.ts';
+import { LINES_FILE } from '../../world/program-lines.ts';
 import type { RandomStream } from '../../world/random.ts';
 import {
+  type CatalogSources,
   kindOfCommand,
   pathOfCommand,
   runnableTemplates,
@@ -23,11 +25,17 @@ import { type Stage, Timeline } from './timeline.ts';
 /** Nemeses that stop processes. When they target all hosts, they spare the hosts that run test commands. */
 const PROCESS_NEMESES = /^(kill|pause|disk)\b/;
 
+/** Nemeses that need two hosts. They are among the defaults, so a suite with one service runs without them. */
+const LINK_NEMESES = /^(partition|packet)\b/;
+
 /** The number of characters of a failed command's output that its violation shows. */
 const MAX_OUTPUT = 500;
 
 /** How often to check whether a command's killed container is running again. */
 const RETRY_INTERVAL = 100 * MILLISECOND;
+
+/** A suite without test commands has verified nothing unless this holds in some run. */
+const HAS_ASSERTED = 'a service evaluates an Antithesis assertion';
 
 /** The parts of a run that test templates use. */
 export interface TemplateRun {
@@ -39,12 +47,15 @@ export interface TemplateRun {
   faults(nemeses: readonly AimedNemesis[], ms: number, done: Done, stop: AbortSignal): void;
 }
 
-/** Chooses a test template of the running services and plays it once. Rejects with a `UsageError` if there is none. */
+/**
+ * Runs an Antithesis test suite once: one of its test templates, or else only the faults, under which its services drive themselves.
+ * Rejects with a `UsageError` if it has test commands but no template that can run.
+ */
 export async function playTemplates(plan: TemplatePlan, run: TemplateRun): Promise<void> {
-  const { hosts, recording, random } = run;
+  const { hosts, recording, random, signals } = run;
   const all = hosts.suite?.commands ?? [];
   const names = runnableTemplates(all);
-  if (names.length === 0)
+  if (names.length === 0 && (all.length > 0 || plan.name !== undefined))
     throw new UsageError(
       `compose(...): no service has a test template with an executable driver or anytime command in ${TEMPLATES}`,
     );
@@ -58,9 +69,29 @@ export async function playTemplates(plan: TemplatePlan, run: TemplateRun): Promi
     all.filter(({ template }) => candidates.includes(template)).map(invariantOf),
   ))
     recording.note(TESTER, invariantNote('always', invariant, { holds: null }));
-  const chosen = candidates[random.fork('template').int(candidates.length)];
+  const chosen = candidates[random.fork('template').int(Math.max(1, candidates.length))];
   const commands = all.filter(({ template }) => template === chosen);
-  await new Timeline(stageOf(plan, commands, run), commands, random).play(plan.ms * MILLISECOND);
+  const timeline = new Timeline(stageOf(plan, commands, run), commands, random);
+  const catalogs = (hosts.suite?.catalogs ?? []).map((sources) => declareAssertions(sources, run));
+  await Promise.all(catalogs);
+  await timeline.play(plan.ms * MILLISECOND);
+  if (all.length === 0)
+    recording.note(TESTER, invariantNote('always', HAS_ASSERTED, { holds: signals.hasAsserted || null }));
+}
+
+/** Declares the assertions in Python sources with the SDK's own scanner, so that an assertion that no run reaches is a blind spot. */
+function declareAssertions({ host, files }: CatalogSources, { hosts, ledger }: TemplateRun): Promise<void> {
+  const args = ['-m', 'antithesis.catalog', '-o', LINES_FILE, ...files];
+  return new Promise((resolve) =>
+    hosts.execute(host, { file: 'python3', args, env: {}, folder: '/' }, ({ exitCode, error, stderr }) => {
+      if (exitCode !== 0)
+        ledger.addBlindSpot(
+          'unfinished-command:antithesis.catalog',
+          `unreached Python assertions on ${host} are unknown, because python3 -m antithesis.catalog failed; it needs version 0.4 or later of the SDK: ${stderr.trim().split('\n').at(-1) || error}`,
+        );
+      hosts.after(0, resolve);
+    }),
+  );
 }
 
 function invariantOf({ template, name }: TestCommand): string {
@@ -71,7 +102,11 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
   const { hosts, recording, ledger, signals } = run;
   const clients = [...new Set(commands.map(({ host }) => host))];
   const hasServers = hosts.names.some((host) => host !== TESTER && !clients.includes(host));
-  const aimed = nemeses.map(
+  const hasLinks = hosts.names.filter((host) => host !== TESTER).length > 1;
+  const possible = nemeses.filter(
+    ([text, targets]) => hasLinks || !('but' in targets && LINK_NEMESES.test(text)),
+  );
+  const aimed = possible.map(
     ([text, targets]): AimedNemesis =>
       'but' in targets && hasServers && PROCESS_NEMESES.test(text)
         ? [text, { but: clients }]

@@ -111,8 +111,8 @@ export interface ComposeOptions {
   /** Variables for interpolation in the files. They override the environment and `.env`. */
   readonly env?: Readonly<Record<string, string>>;
   /**
-   * Runs one of the Antithesis test templates in the services' images. `compose` then resolves when the
-   * template has finished. Requires virtual time.
+   * Runs the services as an Antithesis test suite: one of their test templates, or only the faults if they
+   * have none. `compose` then resolves when the suite has finished. Requires virtual time.
    */
   readonly templates?: boolean | TemplateOptions;
 }

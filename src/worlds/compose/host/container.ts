@@ -6,18 +6,24 @@ import type { ComposeService, Healthcheck, Mount } from '../project.ts';
 import { resolveWithin, textIn } from './image-files.ts';
 import { signalNamed } from './signals.ts';
 
-/** The effective configuration of a service: its Compose settings merged over its image's. */
-export interface Container {
-  readonly service: ComposeService;
-  readonly root: string;
-  /** Path of the file that lists the owners of the image's files (see `ServiceImage`). */
-  readonly owners: string | null;
+/** A command with everything that it needs to run in a container. */
+export interface ContainerCommand {
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   /** The user as the service or image names it; empty for root. */
   readonly user: string;
   readonly account: Account;
   readonly workingDir: string;
+}
+
+/** The effective configuration of a service: its Compose settings merged over its image's. */
+export interface Container extends ContainerCommand {
+  readonly service: ComposeService;
+  readonly root: string;
+  /** Path of the file that lists the owners of the image's files (see `ServiceImage`). */
+  readonly owners: string | null;
+  /** The hooks that run after its first start, in order. */
+  readonly postStart: readonly ContainerCommand[];
   /** Sorted with outer directories first. Targets are resolved paths in the image. */
   readonly mounts: readonly Mount[];
   /** The data directories that the image declares with `VOLUME`, as resolved paths. */
@@ -45,7 +51,8 @@ export interface Health {
 
 const SIGTERM = 15;
 
-const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+/** The PATH of a container whose image sets none. */
+export const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export function containerOf(
   service: ComposeService,
@@ -63,11 +70,13 @@ export function containerOf(
   const user = service.user || config.User || '';
   const workingDir = service.workingDir || config.WorkingDir || '/';
   if (!workingDir.startsWith('/')) fail(`working_dir: ${workingDir} must begin with /`);
-  const accountOrError = accountBy(user, (path) => textIn(root, path));
-  const account =
-    typeof accountOrError === 'string'
-      ? fail(`the image of ${service.name} has no user ${JSON.stringify(user)}`)
-      : accountOrError;
+  const accountOf = (name: string): Account => {
+    const found = accountBy(name, (path) => textIn(root, path));
+    return typeof found === 'string'
+      ? fail(`the image of ${service.name} has no user ${JSON.stringify(name)}`)
+      : found;
+  };
+  const account = accountOf(user);
   const groups = service.groups.map((group) => {
     const member = accountBy(`0:${group}`, (path) => textIn(root, path));
     return typeof member === 'string'
@@ -91,18 +100,31 @@ export function containerOf(
       return [target, { ...mount, target }] as const;
     }),
   );
+  const environmentOf = ({ home }: Account) => ({
+    PATH: DEFAULT_PATH,
+    HOSTNAME: service.hostname,
+    HOME: home,
+    ...Object.fromEntries((config.Env ?? []).map(splitAssignment)),
+    ...service.environment,
+  });
+  const postStart = service.postStart.map((hook): ContainerCommand => {
+    const hookUser = hook.user ?? user;
+    const hookAccount = accountOf(hookUser);
+    return {
+      command: hook.command,
+      environment: { ...environmentOf(hookAccount), ...hook.environment },
+      user: hookUser,
+      account: hookAccount,
+      workingDir: hook.workingDir ?? workingDir,
+    };
+  });
   return {
     service,
     root,
     owners,
+    postStart,
     command: [...entrypoint, ...command],
-    environment: {
-      PATH: DEFAULT_PATH,
-      HOSTNAME: service.hostname,
-      HOME: account.home,
-      ...Object.fromEntries((config.Env ?? []).map(splitAssignment)),
-      ...service.environment,
-    },
+    environment: environmentOf(account),
     user,
     account: { ...account, groups: [...account.groups, ...groups] },
     workingDir,

@@ -113,7 +113,7 @@ function hostsEntriesOf({ name: project, services }: ComposeProject, self: Compo
     return { to: { host }, names: [...new Set([...names, `${project}-${name}-1`])] };
   });
   const links = self.links.flatMap(([name, to]): HostsEntry[] => {
-    const service = neighbors.find((candidate) => candidate.name === to);
+    const service = neighbors.find(({ name, addresses }) => name === to || addresses.includes(to));
     if (service !== undefined) return [{ to: { host: service.host }, names: [name] }];
     if (to === 'host-gateway') {
       const machine = services.find(({ isOnMachine }) => isOnMachine);

@@ -18,7 +18,7 @@ export type Ready = (location: NodeLocation, cluster: Pick<Cluster, 'run'>) => P
 
 /**
  * Returns the readiness check of a service. It is ready when its health check passes or, without one, when its ports
- * accept connections. A job is ready when it has completed.
+ * accept connections. A job is ready when it has completed. The first check also runs the `post_start` hooks.
  */
 export function readinessOf(container: Container, isJob: boolean): Ready {
   const { service, health, exposed } = container;
@@ -27,7 +27,13 @@ export function readinessOf(container: Container, isJob: boolean): Ready {
   let pendingCheck: Promise<boolean> | null = null;
   const awaitedPorts = new AwaitedPorts(ports);
   let firstCheckAt: number | null = null;
+  let hooks: Promise<void> | undefined;
   return async (location, cluster) => {
+    if (container.postStart.length > 0) {
+      if (hooks === undefined && !existsSync(join(location.home, 'pid'))) return false;
+      hooks ??= runHooks(container, location, cluster);
+      await hooks;
+    }
     if (existsSync(join(location.home, 'ended'))) return true;
     if (isJob) return false;
     if (health !== null) {
@@ -50,6 +56,17 @@ export function readinessOf(container: Container, isJob: boolean): Ready {
       return existsSync(join(location.home, 'pid'));
     return (await Promise.all(exposed.map(isOpen))).includes(true);
   };
+}
+
+async function runHooks(
+  { postStart }: Container,
+  { id, home }: NodeLocation,
+  cluster: Pick<Cluster, 'run'>,
+): Promise<void> {
+  for (const [i, { command }] of postStart.entries())
+    await cluster.run(id, ['sh', join(home, `hook-${i}.sh`), ...command]).catch((error: Error) => {
+      throw new StartError(`its post_start hook fails: ${error.message}`, { cause: error });
+    });
 }
 
 async function runHealthCheck(

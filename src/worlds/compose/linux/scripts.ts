@@ -1,9 +1,14 @@
 import { join } from 'node:path';
 import { inShellQuotes as quote } from '../../../core/text/in-quotes.ts';
 import type { NodeLocation } from '../../../core/world/process-deployment.ts';
-import { ANTITHESIS_LINES_TO, OUTPUT_FILE_VARIABLE } from '../../../core/world/program-lines.ts';
+import {
+  ANTITHESIS_LINES_TO,
+  ANTITHESIS_OUTPUT_DIR,
+  ANTITHESIS_OUTPUT_FILES,
+  OUTPUT_FILE_VARIABLE,
+} from '../../../core/world/program-lines.ts';
 import { RUN_MARK } from '../../local/run-mark.ts';
-import type { Container } from '../host/container.ts';
+import type { Container, ContainerCommand } from '../host/container.ts';
 import { engineSocketsIn } from '../host/engine-sockets.ts';
 import { resolveWithin } from '../host/image-files.ts';
 import { kindOf } from '../host/storage.ts';
@@ -28,7 +33,7 @@ const MESSAGE_DIRECTORY = '/dev/momus';
 
 /**
  * Generates the files for a service's home directory. `start.sh` runs the service, and `run.sh COMMAND...` runs a
- * command in its container.
+ * command in its container. `hook-0.sh` and so on do the same with the user and the settings of each hook.
  */
 export function scriptsOf(container: Container, context: ScriptContext): Record<string, string> {
   return {
@@ -36,6 +41,7 @@ export function scriptsOf(container: Container, context: ScriptContext): Record<
     'start.sh': startScript(container, context),
     'inside.sh': insideScript(container, context),
     'run.sh': runScript(container, context),
+    ...Object.fromEntries(container.postStart.map((hook, i) => [`hook-${i}.sh`, runScript(hook, context)])),
     ...Object.fromEntries(
       container.mounts.flatMap((mount, i) => (mount.type === 'text' ? [[`given/${i}`, mount.text]] : [])),
     ),
@@ -106,6 +112,11 @@ for device in null zero full random urandom tty; do
   mount --bind "/dev/$device" "$R/dev/$device"
 done
 [ -z "$${OUTPUT_FILE_VARIABLE}" ] || { mkdir "$R${MESSAGE_DIRECTORY}"; mount --bind "\${${OUTPUT_FILE_VARIABLE}%/*}" "$R${MESSAGE_DIRECTORY}"; }
+mkdir -m 1777 "$R${ANTITHESIS_OUTPUT_DIR}"
+[ -z "$${OUTPUT_FILE_VARIABLE}" ] || for file in ${ANTITHESIS_OUTPUT_FILES.join(' ')}; do
+  : >"$R$file"
+  mount --bind "$${OUTPUT_FILE_VARIABLE}" "$R$file"
+done
 mkdir "$R/dev/pts" "$R/dev/shm"
 mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$R/dev/pts"
 ln -s pts/ptmx "$R/dev/ptmx"
@@ -124,7 +135,7 @@ exec ${environment(container)} "$(command -v unshare)" --root="$R" --wd=${quote(
 }
 
 /** Generates `run.sh`, which runs another command in the container, such as a health check. */
-function runScript(container: Container, { location }: ScriptContext): string {
+function runScript(container: ContainerCommand, { location }: ScriptContext): string {
   const { account, workingDir } = container;
   return `#!/bin/sh
 read -r number <${quote(join(location.home, 'pid'))} || exit 1
@@ -132,16 +143,19 @@ exec ${environment(container)} "$(command -v nsenter)" --target "$number" --moun
 `;
 }
 
-function environment({ environment }: Container): string {
+function environment({ environment }: ContainerCommand): string {
   const assignments = Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`));
   // Keep `RUN_MARK`, which identifies the run's processes, and rewrite the paths of the message files to be under
-  // `MESSAGE_DIRECTORY`.
+  // `MESSAGE_DIRECTORY`. They come last, because a service that redirects the SDK's output would hide its assertions.
   const messageVariables = [OUTPUT_FILE_VARIABLE, ANTITHESIS_LINES_TO].map(
     (name) => `\${${name}:+${name}=${MESSAGE_DIRECTORY}/"\${${name}##*/}"}`,
   );
-  return ['"$(command -v env)" -i', `${RUN_MARK}="$${RUN_MARK}"`, ...messageVariables, ...assignments].join(
-    ' ',
-  );
+  const own = [
+    `${RUN_MARK}="$${RUN_MARK}"`,
+    `ANTITHESIS_OUTPUT_DIR=${ANTITHESIS_OUTPUT_DIR}`,
+    ...messageVariables,
+  ];
+  return ['"$(command -v env)" -i', ...assignments, ...own].join(' ');
 }
 
 /** Returns the shell lines that set up one mount. */

@@ -31,12 +31,29 @@ export async function prepareForHosts(
     throw new UsageError(
       `${hostNetworked.place}: network_mode: host uses this machine's network in real time, where a fault cannot target one service; run the test in virtual time, or remove the setting`,
     );
+  const addressNotes = addressNotesOf(project);
   const stack = await prepareStack(project, pinnedImages);
   const ready = [...stack.services].map(
     ([name, { container, isJob }]) => [name, readinessOf(container, isJob)] as const,
   );
-  const notes = [...stack.notes, ...stack.imageNotes, ...copyNotes(project)];
+  const notes = [...stack.notes, ...stack.imageNotes, ...copyNotes(project), ...addressNotes];
   return { ...stack, notes, ready: new Map(ready) };
+}
+
+/** Hosts of the linux world keep their own addresses. Throws a `UsageError` if a setting refers to the address of a service. */
+function addressNotesOf({ services }: ComposeProject): string[] {
+  const settings = JSON.stringify(services.map(({ addresses: _, ...service }) => service));
+  const mentioned = new Set(settings.match(/\d+(\.\d+){3}/g));
+  for (const { place, name, addresses } of services) {
+    const address = addresses.find((each) => mentioned.has(each));
+    if (address !== undefined)
+      throw new UsageError(
+        `${place}: other settings refer to ${name} as ${address}, but static addresses need virtual time; leave out --world linux, or use the service's name there`,
+      );
+  }
+  return services.some(({ addresses }) => addresses.length > 0)
+    ? ['ipv4_address and ipam have no effect in the linux world']
+    : [];
 }
 
 /** Returns a service's directories. A service that shares another's host gets its own subdirectories. */

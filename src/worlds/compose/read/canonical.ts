@@ -36,6 +36,10 @@ const SERVICE_CONVERTERS: Converters = {
   networks: namesToMap,
   ports: (value, place, findings) =>
     flatMapItems(asList(value, place), (item, at) => parsePort(item, at, findings)),
+  post_start: (value, _, findings) =>
+    mapItems(value, (hook) =>
+      isMap(hook) ? toLongForms(hook, { environment: assignments }, findings) : hook,
+    ),
   configs: sources,
   secrets: sources,
   sysctls: assignments,

@@ -42,22 +42,9 @@ export function networksOf(
           place,
           `unknown network ${key}${didYouMean(key, Object.keys(declared))}; declare it under networks:`,
         );
-      const settings = networks.within(key);
-      const address = settings.text('ipv4_address');
-      if (address && isReferenced(address, project))
-        findings.refuse(
-          place,
-          `ipv4_address: static addresses are not supported, and other settings refer to ${address}; use the service's name there`,
-        );
-      return [nameOf(key, declared, findings), settings.texts('aliases')];
+      return [nameOf(key, declared, findings), networks.within(key).texts('aliases')];
     }),
   );
-}
-
-/** Whether a setting of a service, other than a static address, contains this IP address. */
-function isReferenced(address: string, project: DataMap): boolean {
-  const settings = JSON.stringify(project.services, (key, value) => (key === 'ipv4_address' ? null : value));
-  return settings.match(/\d+(\.\d+){3}/g)?.includes(address) ?? false;
 }
 
 /** Returns a network's real name. Several keys in the file may refer to the same network. */

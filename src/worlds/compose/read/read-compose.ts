@@ -2,6 +2,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
+import { AddressPlan } from './addresses.ts';
 import { checkKeys } from './check-keys.ts';
 import { Findings } from './findings.ts';
 import { loadFiles, withEnvFiles } from './load-files.ts';
@@ -80,12 +81,10 @@ export function readCompose(files: readonly string[], options: ReadOptions = {})
     throw new UsageError(`${pathForDisplay(paths[0])}: the compose file has no services`);
   const profiles = options.profiles ?? (lookup('COMPOSE_PROFILES') ?? '').split(/\s*,\s*/).filter(Boolean);
   const selected = selectServices(services, profiles, options.services, findings);
-  checkKeys(
-    project,
-    selected.map((name) => mapAt(services, name)),
-    findings,
-  );
+  const selectedMaps = selected.map((name) => mapAt(services, name));
+  checkKeys(project, selectedMaps, findings);
   for (const name of selected) reportUnsupported(services[name] as DataMap, services, findings);
+  const addresses = new AddressPlan(project, selectedMaps, findings);
   const parsed: ComposeService[] = [];
   for (const name of selected) {
     const place = positionOf(services, name)?.text ?? pathForDisplay(paths[0]!);
@@ -99,7 +98,8 @@ export function readCompose(files: readonly string[], options: ReadOptions = {})
         ? service
         : { ...service, host: networkOwner.host, hostname: networkOwner.hostname };
     const replicas = checkedReplicas(map, positionOf(services, name), findings);
-    parsed.push(placed, ...copiesOf(placed, replicas));
+    for (const container of [placed, ...copiesOf(placed, replicas)])
+      parsed.push({ ...container, addresses: addresses.assign(container.name, map) });
   }
   const names = parsed.map(({ name }) => name);
   for (const { name, place } of parsed.filter(({ name }, i) => names.indexOf(name) !== i))

@@ -1,14 +1,14 @@
 import { signalNamed } from '../host/signals.ts';
-import type { ComposeService, Dependency, Healthcheck, Port } from '../project.ts';
+import type { ComposeService, Dependency, Healthcheck, Hook, Port } from '../project.ts';
 import { buildOf } from './build.ts';
 import type { ServiceContext } from './context.ts';
-import { environmentOf } from './environment.ts';
+import { environmentOf, resolvedVariables } from './environment.ts';
 import { type Data, type DataMap, isList } from './located.ts';
 import { mountsOf } from './mounts.ts';
 import { networksOf, usesHostNetwork } from './networks.ts';
 import { rangeOf } from './port-text.ts';
 import { Settings, textOf } from './settings.ts';
-import { isTrue } from './unsupported.ts';
+import { isTrue, PRIVILEGED_ERROR } from './unsupported.ts';
 import { splitWords } from './words.ts';
 
 /** Reads a service from its settings in long form. */
@@ -46,6 +46,8 @@ export function readService(
     dependsOn: dependenciesOf(service),
     aliases: [...new Set([container ?? name, hostname])].filter((alias) => alias !== name),
     networks: networksOf(service, options),
+    addresses: [],
+    postStart: service.each('post_start').map((hook) => hookOf(hook, options)),
     links: [...service.texts('links').map(linkOf), ...service.texts('extra_hosts').map(extraHost)],
     ...restartOf(service),
     stopSignal: stopSignalOf(service),
@@ -77,6 +79,19 @@ function wordsAt(service: Settings, name: string): readonly string[] | null {
     service.refuse(name, `${name}: ${(error as Error).message}`);
     return null;
   }
+}
+
+function hookOf(hook: Settings, options: ServiceContext): Hook {
+  const command = wordsAt(hook, 'command') ?? [];
+  if (command.length === 0) hook.refuse(Object.keys(hook.map)[0] ?? '', 'post_start: a hook needs a command');
+  if (isTrue(hook.map.privileged)) hook.refuse('privileged', PRIVILEGED_ERROR);
+  const variables = [...resolvedVariables(hook, 'environment', options)];
+  return {
+    command,
+    user: hook.text('user') || null,
+    workingDir: hook.text('working_dir') || null,
+    environment: withoutNulls(Object.fromEntries(variables.map(([name, value]) => [name, value ?? null]))),
+  };
 }
 
 function portsOf(service: Settings): Port[] {

@@ -57,9 +57,10 @@ const MOUNT: Keys = {
 const NETWORK_ATTACHMENT: Keys = {
   ...keysWith(
     'ignored',
-    'driver_opts gw_priority interface_name ipv4_address ipv6_address link_local_ips mac_address priority',
+    'driver_opts gw_priority interface_name ipv6_address link_local_ips mac_address priority',
   ),
   aliases: 'texts',
+  ipv4_address: 'text',
 };
 
 /** The keys of a service in long form. */
@@ -72,7 +73,7 @@ export const SERVICE: Keys = {
   ...keysWith(CONFIG_REFERENCE, 'configs secrets'),
   ...keysWith(
     'checked',
-    `credential_spec devices external_links gpus isolation models network_mode platform post_start pre_start pre_stop privileged
+    `credential_spec devices external_links gpus isolation models network_mode platform pre_start privileged
     provider runtime ulimits use_api_socket volumes_from`,
   ),
   ...keysWith(
@@ -80,7 +81,7 @@ export const SERVICE: Keys = {
     `annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period
     cpu_rt_runtime cpu_shares cpus cpuset develop device_cgroup_rules dns dns_opt dns_search domainname init ipc label_file labels
     logging mac_address mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pid pids_limit
-    pull_policy pull_refresh_after security_opt storage_opt userns_mode uts`,
+    pre_stop pull_policy pull_refresh_after security_opt storage_opt userns_mode uts`,
   ),
   build: BUILD,
   depends_on: { '*': { condition: 'text', required: 'flag', restart: 'ignored' } },
@@ -99,6 +100,12 @@ export const SERVICE: Keys = {
     protocol: 'text',
     ...keysWith('inert', 'app_protocol host_ip mode name'),
   },
+  post_start: {
+    ...keysWith('text', 'user working_dir'),
+    command: 'texts',
+    environment: VARIABLES,
+    privileged: 'flag',
+  },
   volumes: MOUNT,
 };
 
@@ -114,7 +121,11 @@ export const PROJECT: Keys = {
   networks: {
     '*': {
       ...RESOURCE,
-      ...keysWith('ignored', 'attachable driver driver_opts enable_ipv4 enable_ipv6 internal ipam'),
+      ...keysWith('ignored', 'attachable driver driver_opts enable_ipv4 enable_ipv6 internal'),
+      ipam: {
+        ...keysWith('ignored', 'driver options'),
+        config: { ...keysWith('text', 'gateway ip_range subnet'), aux_addresses: VARIABLES },
+      },
     },
   },
   secrets: { '*': { ...FILE, ...keysWith('ignored', 'driver driver_opts') } },

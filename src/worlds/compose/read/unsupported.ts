@@ -8,12 +8,6 @@ import { type Data, type DataMap, entriesOf, isList, isMap, positionOf } from '.
  */
 type SupportCheck = (value: Data, isContainer: (name: string) => boolean) => string | undefined;
 
-const rejectHook =
-  (name: string): SupportCheck =>
-  (value) =>
-    isEmpty(value)
-      ? undefined
-      : `${name}: lifecycle hooks are not supported; make the hook part of the command`;
 const rejectSharedNamespace =
   (what: string): SupportCheck =>
   (value) =>
@@ -33,10 +27,7 @@ const SUPPORT_CHECKS: Readonly<Record<string, SupportCheck>> = {
       ? `network_mode: ${mode}: only a service of this project can share its network, as in service:api`
       : undefined;
   },
-  privileged: (value) =>
-    isTrue(value)
-      ? 'privileged: it would get full control of this machine; leave it out, or leave the service out of the test'
-      : undefined,
+  privileged: (value) => (isTrue(value) ? PRIVILEGED_ERROR : undefined),
   devices: (value) =>
     isEmpty(value) ? undefined : 'devices of this machine are not available to the hosts of a test',
   gpus: () => 'gpus: devices of this machine are not available to the hosts of a test',
@@ -56,9 +47,10 @@ const SUPPORT_CHECKS: Readonly<Record<string, SupportCheck>> = {
       ? `${hostWide.join(', ')}: this is a setting of the whole machine, not of one host`
       : undefined;
   },
-  post_start: rejectHook('post_start'),
-  pre_start: rejectHook('pre_start'),
-  pre_stop: rejectHook('pre_stop'),
+  pre_start: (value) =>
+    isEmpty(value)
+      ? undefined
+      : 'pre_start is not supported; run each step as a service, and wait for it with service_completed_successfully',
   volumes_from: (value) =>
     isEmpty(value) ? undefined : 'volumes_from is not supported; list the volumes under volumes:',
   external_links: (value) =>
@@ -71,6 +63,10 @@ const SUPPORT_CHECKS: Readonly<Record<string, SupportCheck>> = {
   provider: () => 'provider: services that a plugin provides are not supported',
   use_api_socket: (value) => (isTrue(value) ? `use_api_socket: ${ENGINE_SOCKET_ERROR}` : undefined),
 };
+
+/** The message that explains why no service or hook is privileged. */
+export const PRIVILEGED_ERROR =
+  'privileged: it would get full control of this machine; leave it out, or leave the service out of the test';
 
 /** The message that explains why no service gets an engine's socket. */
 export const ENGINE_SOCKET_ERROR =

@@ -288,7 +288,17 @@ export class VirtualHosts implements Hosts {
       const { composeIn } = await import('./composed/compose-in.ts');
       const { recording, task } = run;
       const stack = await composeIn(
-        { sim, hosts: this, lan, date, states, recording, launcher, mayEnd: this.run.ledger.permitted },
+        {
+          sim,
+          hosts: this,
+          lan,
+          date,
+          states,
+          recording,
+          launcher,
+          mayEnd: run.ledger.permitted,
+          signals: run.signals,
+        },
         paths,
         options,
         {
@@ -301,7 +311,7 @@ export class VirtualHosts implements Hosts {
       const variables = { ...this.usedVariables, ...stack?.project.variables };
       if (Object.keys(variables).length > 0) this.usedVariables = variables;
       this.notes.push(...(stack?.imageNotes ?? []));
-      this.suite = launcher.suiteOf(stack?.commands ?? []);
+      this.suite = stack?.suite && launcher.suiteOf(stack.suite);
     });
   };
 

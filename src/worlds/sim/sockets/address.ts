@@ -45,9 +45,9 @@ export function addressOf(number: number): string {
   return `10.0.${host >> 8}.${host & 255}`;
 }
 
-/** Whether this is a broadcast address of the simulated network. */
+/** Whether this is a broadcast address. Every simulated interface has a prefix of 16 bits. */
 export function isBroadcast(address: string): boolean {
-  return address === '255.255.255.255' || address === '10.0.255.255';
+  return address.endsWith('.255.255');
 }
 
 /** Whether the address belongs to the simulated network, even if no machine has it. */

@@ -14,6 +14,8 @@ export class Lan implements Neighbours {
   private readonly wires: PacketTransport;
   private readonly stacks = new Map<string, NetworkStack>();
   private readonly byName = new Map<NodeId, NetworkStack>();
+  /** The addresses that machines get when they join. */
+  private readonly reserved = new Map<NodeId, readonly string[]>();
 
   constructor(surroundings: NetworkContext) {
     this.wires = new PacketTransport(surroundings);
@@ -42,12 +44,30 @@ export class Lan implements Neighbours {
 
   /** Adds a machine. `number` is its index in the link table. */
   join(name: NodeId, number: number): NetworkStack {
-    const stack = new NetworkStack(this.wires, this, { name, number }, addressOf(number));
-    this.stacks.set(stack.address, stack);
+    const [address = this.freeAddress(number), ...aliases] = this.reserved.get(name) ?? [];
+    const stack = new NetworkStack(this.wires, this, { name, number }, address);
+    this.stacks.set(address, stack);
     this.byName.set(name.toLowerCase(), stack);
-    this.names.add(name, stack.address);
+    this.names.add(name, address);
+    this.assign(name, aliases);
     serveNames(stack);
     return stack;
+  }
+
+  /** Gives a machine addresses that no other machine has. If it has joined already, they become aliases of its address. */
+  assign(name: NodeId, addresses: readonly string[]): void {
+    const stack = this.byName.get(name.toLowerCase());
+    if (stack === undefined) return void this.reserved.set(name, addresses);
+    for (const address of addresses) {
+      stack.aliases.push(address);
+      this.stacks.set(address, stack);
+    }
+  }
+
+  private freeAddress(number: number): string {
+    const address = addressOf(number);
+    const isTaken = this.stacks.has(address) || [...this.reserved.values()].flat().includes(address);
+    return isTaken ? this.freeAddress(number + 1) : address;
   }
 
   at(address: string): NetworkStack | undefined {
@@ -55,7 +75,7 @@ export class Lan implements Neighbours {
   }
 
   all(): Iterable<NetworkStack> {
-    return this.stacks.values();
+    return new Set(this.stacks.values());
   }
 
   /** Resets every connection between two machines at both ends, as when a proxy restarts or a phone changes its network. */

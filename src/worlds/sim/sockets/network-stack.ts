@@ -49,6 +49,8 @@ export class NetworkStack implements Callee, Receiver {
   readonly name: string;
   readonly number: number;
   readonly address: string;
+  /** Further addresses of the machine, which its interface does not list. */
+  readonly aliases: string[] = [];
   private readonly power = { isOn: true };
   readonly ports = new Ports<Listener>();
   readonly datagramPorts = new Ports<DatagramSocket>();
@@ -231,7 +233,9 @@ export class NetworkStack implements Callee, Receiver {
 
   /** Whether an address is local or a wildcard. */
   has(address: string): boolean {
-    return isWildcard(address) || isLoopback(address) || address === this.address;
+    return (
+      isWildcard(address) || isLoopback(address) || address === this.address || this.aliases.includes(address)
+    );
   }
 
   private routeTo(address: string): NetworkStack | undefined {
@@ -241,9 +245,17 @@ export class NetworkStack implements Callee, Receiver {
 
   /** The source address for packets to `remote`. */
   sourceFor(remote: string): string {
-    if (!isLoopback(remote)) return this.address;
-    return isVersion6(remote) ? LOOPBACK6 : LOOPBACK;
+    if (isLoopback(remote)) return isVersion6(remote) ? LOOPBACK6 : LOOPBACK;
+    const closer = (best: string, alias: string) =>
+      distance(alias, remote) < distance(best, remote) ? alias : best;
+    return this.aliases.reduce(closer, this.address);
   }
+}
+
+/** The longer the prefix that two IPv4 addresses share, the smaller this number. */
+function distance(a: string, b: string): number {
+  const other = b.split('.');
+  return a.split('.').reduce((sum, byte, i) => 256 * sum + (Number(byte) ^ Number(other[i])), 0);
 }
 
 function isWildcard(address: string): boolean {

@@ -9,8 +9,9 @@ import { isPasswordName } from '../../../../core/secrets/is-secret.ts';
 import { NOT_STORED } from '../../../../core/spec/secrets.ts';
 import type { UsedImages, UsedVariables } from '../../../../core/spec/test-spec.ts';
 import { fromFolder } from '../../../../core/text/place.ts';
-import { runnableTemplates, type TestCommand } from '../../../../core/world/test-commands.ts';
-import { testCommandsOf } from '../../../compose/host/test-commands.ts';
+import { runnableTemplates, type SuiteContent } from '../../../../core/world/test-commands.ts';
+import { ServiceFiles } from '../../../compose/host/service-files.ts';
+import { testCommandsOf } from '../../../compose/host/suite-files.ts';
 import type { ComposeProject } from '../../../compose/project.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
 import { prepareStack, type Stack } from '../../../compose/stack.ts';
@@ -20,7 +21,7 @@ import { inputsOf } from '../../../servers/run-inputs.ts';
 import { recordRead } from '../../shell/read-secrets.ts';
 import { PROJECT_DIRECTORY } from '../../shell/shell-variables.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
-import { testCommandsIn, withTemplateSupport } from './template-support.ts';
+import { suiteIn, withSuiteSupport } from './suite-support.ts';
 
 export interface ComposeRequest {
   /** The images that the recorded run used, if this is a replay. */
@@ -30,9 +31,9 @@ export interface ComposeRequest {
   readonly done: Parameters<Backend['compose']>[2];
 }
 
-/** A stack, with its test commands if the test runs templates. */
+/** A stack, with its Antithesis test suite if the test runs that. */
 export interface ComposedStack extends Stack {
-  readonly commands: readonly TestCommand[];
+  readonly suite?: SuiteContent;
 }
 
 /**
@@ -108,14 +109,14 @@ async function stackOf(
     throw new UsageError(
       `${clashing.place}: the name ${TESTER} is reserved for the test's own host; rename the service, or start only the other services: compose(file, { services: ['api'] })`,
     );
-  const stack = await prepareStack(options.templates ? withTemplateSupport(project) : project, images);
-  if (options.templates) return { ...stack, commands: testCommandsIn(stack) };
+  const stack = await prepareStack(withSuiteSupport(project, Boolean(options.templates)), images);
+  if (options.templates) return { ...stack, suite: suiteIn(stack) };
   const unusedCommands = [...stack.services].flatMap(([name, { container }]) =>
-    testCommandsOf(name, container.root, container.mounts),
+    testCommandsOf(name, new ServiceFiles(container)),
   );
   const hint = 'the services have Antithesis test templates; compose(file, { templates: true }) runs them';
   const hasTemplates = options.templates === undefined && runnableTemplates(unusedCommands).length > 0;
-  return { ...stack, commands: [], imageNotes: [...stack.imageNotes, ...(hasTemplates ? [hint] : [])] };
+  return { ...stack, imageNotes: [...stack.imageNotes, ...(hasTemplates ? [hint] : [])] };
 }
 
 /** Returns notes about settings that have no effect in virtual time. */

@@ -47,32 +47,42 @@ export function checkHealth(
   const check = () => {
     if (start.isOver()) return;
     const isPastStartPeriod = machine.now - started >= startPeriod;
-    const fail = (how: string) => {
+    runWithin({ name: 'health check', command, timeout }, machine, run, (failure) => {
+      if (failure === null) return start.ready();
       if (isPastStartPeriod) failures++;
-      onFailure(how, failures >= retries);
+      onFailure(failure, failures >= retries);
       scheduleNext();
-    };
-    let printed = '';
-    let hasTimedOut = false;
-    const job: Job = {
-      name: 'health check',
-      onOutput(_, text) {
-        printed = `${printed}${text}`.slice(-MAX_OUTPUT);
-      },
-      onEnd(code) {
-        const how = hasTimedOut ? `takes longer than ${timeout / 1e3} s` : `ends with code ${code}`;
-        if (code === 0) start.ready();
-        else fail(printed.trim() === '' ? how : `${how}: ${printed.trim()}`);
-      },
-    };
-    const startError = run(command, job);
-    if (startError !== null) return fail(`can't be run: ${startError}`);
-    machine.at(machine.now + timeout * MILLISECOND, () => {
-      if (job.isOver) return;
-      hasTimedOut = true;
-      for (const process of machine.processes.values())
-        if (process.job === job) process.signals.receive(signalFrom(null, SIGKILL));
     });
   };
   scheduleNext();
+}
+
+/** Runs a command, and kills it after `timeout` ms. `done` receives how it failed, or null. */
+export function runWithin(
+  { name, command, timeout }: Pick<Health, 'command' | 'timeout'> & Pick<Job, 'name'>,
+  machine: ProgramStart['machine'],
+  run: RunCommand,
+  done: (failure: string | null) => void,
+): void {
+  let printed = '';
+  let hasTimedOut = false;
+  const job: Job = {
+    name,
+    onOutput(_, text) {
+      printed = `${printed}${text}`.slice(-MAX_OUTPUT);
+    },
+    onEnd(code) {
+      const how = hasTimedOut ? `takes longer than ${timeout / 1e3} s` : `ends with code ${code}`;
+      if (code === 0) done(null);
+      else done(printed.trim() === '' ? how : `${how}: ${printed.trim()}`);
+    },
+  };
+  const startError = run(command, job);
+  if (startError !== null) return void done(`can't be run: ${startError}`);
+  machine.at(machine.now + timeout * MILLISECOND, () => {
+    if (job.isOver) return;
+    hasTimedOut = true;
+    for (const process of machine.processes.values())
+      if (process.job === job) process.signals.receive(signalFrom(null, SIGKILL));
+  });
 }

@@ -1,4 +1,5 @@
 import { NOT_READY } from '../../../../../histories/recorded-texts.ts';
+import type { Signals } from '../../../../core/function-test/templates/signals.ts';
 import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import { AwaitedPorts } from '../../../compose/host/awaited-ports.ts';
 import type { Health } from '../../../compose/host/container.ts';
@@ -22,6 +23,20 @@ export function readyWithin(health: Health | null): Nanos {
   const unhealthyAfter =
     startPeriod + (startPeriod > 0 ? startInterval : 0) + retries * interval + timeout * MILLISECOND;
   return Math.max(START_TIMEOUT, unhealthyAfter);
+}
+
+/** Extends a readiness check, so that a service's first start also ends when a suite signals that its setup is complete. */
+export function readyOnceSetUp(readiness: Readiness, signals: Signals): Readiness {
+  let isStarting = true;
+  return (start) => {
+    const { machine } = start;
+    const ready = () => {
+      isStarting &&= start.isOver();
+      start.ready();
+    };
+    if (isStarting) signals.whenSetUp(() => machine.at(machine.now, ready));
+    return readiness(start);
+  };
 }
 
 /** A service is ready when its health check passes or, without one, when its ports accept connections. A job is ready when it has exited. */

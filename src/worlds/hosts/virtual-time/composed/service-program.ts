@@ -2,8 +2,9 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
+import { INIT } from '../../../traced/kernel/files/process-files.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
-import type { ProgramEnd } from '../../../traced/readiness-watch.ts';
+import type { ProgramEnd, Readiness } from '../../../traced/readiness-watch.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
 import type { ContainerContext } from '../launcher.ts';
 import { programInRoot } from '../traced/program-in-root.ts';
@@ -24,27 +25,36 @@ export interface ServiceContainer {
   readonly surroundings: ContainerContext;
 }
 
+/** Returns a function that runs commands in a container. Their assertions and events count as those of the service. */
+export function runnerIn(container: ServiceContainer): RunCommand {
+  const { machine } = container;
+  return (commandLine, job) => {
+    const found = findIn(container, commandLine);
+    if (typeof found === 'string') return found;
+    const { command, env, user, cwd } = found;
+    const { files, processes } = machine;
+    job.onLine = (line) => processes.get(INIT)?.says(line);
+    machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
+    return null;
+  };
+}
+
+function findIn({ machine, root, surroundings }: ServiceContainer, [file = '', ...args]: readonly string[]) {
+  return outside(() => programInRoot({ file, args, env: {} }, machine.files, root, surroundings));
+}
+
 /**
  * Returns the program of a service, or an error message if it cannot run. `onRestart` is called when it is restarted
  * after an error.
  */
 export function programOf(
   planned: PlannedService,
-  { machine, root, surroundings }: ServiceContainer,
+  container: ServiceContainer,
   onRestart: (end: ProgramEnd) => void,
-): TracedProgram | string {
-  const { files } = machine;
-  const find = ([file = '', ...args]: readonly string[]) =>
-    outside(() => programInRoot({ file, args, env: {} }, files, root, surroundings));
-  const run: RunCommand = (commandLine, job) => {
-    const found = find(commandLine);
-    if (typeof found === 'string') return found;
-    const { command, env, user, cwd } = found;
-    machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
-    return null;
-  };
+): (TracedProgram & { readonly ready: Readiness }) | string {
+  const { machine } = container;
   const { service, command } = planned.container;
-  const program = find(command);
+  const program = findIn(container, command);
   if (typeof program === 'string') return `${service.name}: ${program}`;
   let restartDelay = MIN_RESTART_DELAY;
   let lastExit = machine.now;
@@ -56,7 +66,7 @@ export function programOf(
     container: machine,
     // stdin stays open but never receives input.
     ...(service.hasInput && { input: () => {} }),
-    ready: readinessOf(planned, run),
+    ready: readinessOf(planned, runnerIn(container)),
     restartAfter(end) {
       if (service.restart === 'never' || (service.restart === 'after errors' && end.code === 0)) return null;
       if (restarts++ === service.maxRestarts) return null;

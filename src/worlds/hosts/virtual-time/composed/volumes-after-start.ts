@@ -38,7 +38,8 @@ export function volumesAfterStart(service: NewService): KeptStart {
   // Shared volumes and a mount of `/` cannot be cached, because they keep changing.
   const hasUncacheableMount = root.mounts.some(({ kind, source }) => kind === 'shared' || source === '/');
   // A service with published ports is not cached either, because it reaches other services through its own `localhost`.
-  if (!hasData || isJob || hasUncacheableMount || published.length > 0) return { root, output: [] };
+  if (!hasData || isJob || container.postStart.length > 0 || hasUncacheableMount || published.length > 0)
+    return { root, output: [] };
   const withSource = root.mounts.filter(({ source }) => source !== null);
   const { command, health, mounts, stopSignal, service: settings } = container;
   const timing = { readyWithin: readyWithin(health), stopSignal, stopsWithin: settings.stopGracePeriod };

@@ -168,7 +168,7 @@ function runFirstStart(first: FirstStart, into: string): void {
   }
 }
 
-/** Runs a program until it is ready, and then stops it. Returns whether it ended cleanly. */
+/** Runs a program until it is ready, and then stops it. Returns whether it ended cleanly, and wrote no assertion or event, which the cache would lose. */
 function endsCleanly(
   { command, env, user, cwd, input, isFirst = false, ready }: TracedProgram,
   machine: VirtualKernel,
@@ -180,6 +180,7 @@ function endsCleanly(
 ): boolean {
   const { files } = machine;
   let isReady = false;
+  let hasWrittenLines = false;
   let code: number | null = null;
   const hasEnded = () => code !== null;
   const watch =
@@ -198,6 +199,9 @@ function endsCleanly(
     isFirst,
     ...(input && { input: new InteractiveInput(input) }),
     onOutput: (stream, text) => void output.push([stream, text]),
+    onLine() {
+      hasWrittenLines = true;
+    },
     onListening() {
       if (watch === null) isReady = true;
       else watch.onListening();
@@ -212,12 +216,12 @@ function endsCleanly(
   machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
   watch?.begin();
   runUntil(sim.now + readyWithin, () => isReady || hasEnded());
-  if (hasEnded()) return code === 0;
+  if (hasEnded()) return code === 0 && !hasWrittenLines;
   if (!isReady) return false;
   runUntil(sim.now + SETTLE_TIME, hasEnded);
   job.process?.signals.receive(signalFrom(null, stopSignal));
   runUntil(sim.now + (stopsWithin ?? STOP_TIMEOUT), hasEnded);
-  return code === 0 || code === 128 + stopSignal;
+  return (code === 0 || code === 128 + stopSignal) && !hasWrittenLines;
 }
 
 /** Copies a directory out of a machine, and records its file owners. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { Recording } from '../../../../core/function-test/run/recording.ts';
-import type { TestCommand, TestSuite } from '../../../../core/world/test-commands.ts';
+import type { SuiteContent, TestSuite } from '../../../../core/world/test-commands.ts';
 import type { Host, HostListener, Running } from '../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
@@ -141,10 +141,11 @@ export class TracedLauncher implements Launcher, TracedRun {
   }
 
   /** Creates the suite through which these test commands control their hosts. */
-  suiteOf(commands: readonly TestCommand[]): TestSuite {
+  suiteOf({ commands, catalogs }: SuiteContent): TestSuite {
     const { tracedHosts } = this;
     return {
       commands,
+      catalogs,
       isDown: (name) => [...tracedHosts].some(([host, traced]) => host.name === name && traced.isDown),
       kill(select) {
         for (const traced of tracedHosts.values()) traced.killCommands(select);
