@@ -103,9 +103,12 @@ describe('faults aimed at events', () => {
     await expectReplay(run);
   });
 
-  test('kill strikes between a commit and its acknowledgement', async () => {
-    expect((await ofTest(`before response kill`)).code).toBe(0);
-  });
+  test.each(['kill', 'pause', 'partition'])(
+    '%s strikes between a commit and its acknowledgement',
+    async (name) => {
+      expect((await ofTest(`before response ${name}`)).code).toBe(0);
+    },
+  );
 
   test('an event that never happens is a blind spot', async () => {
     expect((await ofTest('no event')).text).toContain('no fault struck just after a sync');

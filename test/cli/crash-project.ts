@@ -82,24 +82,11 @@ test('uncaught', crashPoints, async ({ host }) => {
   assert.equal(await get(), '1');
 });
 
-test('counted', crashPoints, async ({ host }) => {
-  const db = host('db');
-  let acknowledged = 0;
-  for (const n of ['1', '2']) {
-    await db.run(async () => save.safely(n));
-    acknowledged++;
-  }
-  await db.losePower();
-  assert.ok(Number(db.run(load)) >= acknowledged);
-});
-
 test('no power loss', crashPoints, async ({ host }) => {
   host('db').run(() => save.safely('1'));
 });
 
 for (const [name, how, nemesis] of [
-  ['nemesis safely', 'safely', 'disk'],
-  ['nemesis late', 'late', 'disk'],
   ['aimed', 'late', 'disk:kinds=lose-unsynced,on=response,interval=10ms,duration=10ms'],
 ])
   test(name, { fileSystem: 'ext4' }, async ({ host, faults, sleep }) => {

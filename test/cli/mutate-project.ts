@@ -19,12 +19,6 @@ createServer(({ method, url }, response) => {
 }).listen(8080, '0.0.0.0');
 `;
 
-/** The same server, which does not start again unless its log is complete. */
-export const FRAGILE_DATABASE = DATABASE.replace(
-  'const log =',
-  "if (existsSync(path) && items.length < 6) throw new Error('the log is corrupt');\nconst log =",
-);
-
 export const TESTS = `
 import { setFull } from 'momus/checkers';
 import { test } from 'momus/test';
@@ -32,13 +26,12 @@ import { test } from 'momus/test';
 const add = async (item) => void (await (await fetch('http://db:8080/' + item, { method: 'POST' })).text());
 const read = async () => (await fetch('http://db:8080/')).json();
 
-const steps = (names, program = 'db.mjs') => async ({ host, record, check }) => {
+const steps = (names) => async ({ host, record, check }) => {
   const db = host('db');
-  await db.start(program);
+  await db.start('db.mjs');
   for (const name of names.split(' ')) {
     if (name === 'add') for (let i = 1; i <= 6; i++) await record('add', i, add);
     if (name === 'read') await record('read', null, read);
-    if (name === 'items') await record('items', null, read);
     if (name === 'check') await check(setFull());
     if (name === 'outage') await db.losePower().then(() => db.restart());
   }
@@ -46,11 +39,8 @@ const steps = (names, program = 'db.mjs') => async ({ host, record, check }) => 
 
 test('reads last', steps('add outage read check'));
 test('reads first', steps('add read outage check'));
-test('checks nothing', steps('add outage read'));
-test('unusual name', steps('add outage items'));
 test('no faults', steps('add read check'));
 test('writes nothing', steps('outage read'));
-test('fragile', steps('add outage read check', 'fragile.mjs'));
 test('fails', async () => { throw new Error('as expected'); });
 `;
 

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
-import { DATABASE, FRAGILE_DATABASE, SYSTEM, TESTS } from './mutate-project.ts';
+import { DATABASE, SYSTEM, TESTS } from './mutate-project.ts';
 
 keepThreads();
 
@@ -17,7 +17,7 @@ beforeAll(() => {
   mkdirSync(file(''));
   const files = {
     'db.mjs': DATABASE,
-    'fragile.mjs': FRAGILE_DATABASE,
+
     'db.test.mjs': TESTS,
     'system.mjs': SYSTEM,
   };

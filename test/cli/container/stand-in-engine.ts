@@ -11,10 +11,6 @@ export interface Behaviour {
   readonly tracing?: true | string;
   /** Exit code of Momus in the container; `engine`: the container dies, and the client ends with 1. */
   readonly ends?: number | 'engine';
-  /** Its words where it starts no container. */
-  readonly refuses?: string;
-  /** Whether `npm ci` fails. */
-  readonly lacksPackages?: boolean;
 }
 
 /** Notes its calls, remembers the images that were built and the files that were written into volumes, and runs nothing. */
@@ -36,7 +32,7 @@ if (args[0] === 'image') {
   if (!args[2].startsWith('node:') && !new Map(held).has(args[2])) fail('no such image');
   console.log('[{"Id":"sha256:1234"}]');
 }
-if (args[0] === 'run' && how.refuses) fail(how.refuses);
+
 if (args[0] === 'run' && !args.includes('--interactive')) console.log(JSON.stringify(how.tracing ?? true));
 else if (args[0] === 'run') {
   const { reads } = JSON.parse(/\\(require, (.*)\\)$/.exec(args.at(-1))[1]);
@@ -44,7 +40,7 @@ else if (args[0] === 'run') {
   console.log(JSON.stringify({ texts }));
   process.stdin.resume().on('end', () => how.ends === 'engine' || console.log('{"began":true}'));
 }
-if (args[0] === 'exec' && args.includes('ci') && how.lacksPackages) fail('npm error code E404');
+
 if (args[0] === 'exec' && args.at(-1).endsWith('.momus-made-of') && args.includes('sh')) hold(args.at(-1), args.at(-2));
 if (args[0] === 'exec' && args.some((arg) => arg.endsWith('momus.mjs'))) {
   console.log('said in the container');

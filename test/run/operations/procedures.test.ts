@@ -48,6 +48,30 @@ test('wipes beyond the declared tolerance are rejected', async () => {
   expect(problemWithMaintenance({ toleratesWipes: true })).toContain('caughtUp');
 });
 
+test('an operator sometimes gives up at a failed step, and starts the stopped node again', async () => {
+  const nemeses = [
+    {
+      name: 'maintenance',
+      parameters: { kinds: 'procedure', procedures: 'move', interval: '200ms', duration: '200ms' },
+    },
+  ];
+  const { outcome, events } = await runStore('', { ...SINGLE, timeLimit: 4e9, nemeses }, 'abandoned');
+  const ends = events('done').map(({ value }) => (value as { abandonedAt?: string }).abandonedAt);
+  expect(new Set(ends)).toEqual(new Set(['ask twice', undefined]));
+  expect(outcome.valid).toBe(true);
+});
+
+test('a wipe may wait for a peer that needs a restart after a disk error', async () => {
+  const faults = [{ at: 0.5e9, kind: 'disk/eio', node: 'n2', probability: 1 } as const, wipe('n1', 1e9)];
+  const { anomalies, events, outcome } = await runStore(
+    '',
+    { nodes: 2, timeLimit: 2e9, script: { faults } },
+    'fragile',
+  );
+  expect([anomalies, events('done').length]).toEqual([[], 1]);
+  expect(JSON.stringify(outcome.verdicts)).toContain('Momus restarted n2');
+});
+
 test('a procedure keeps the data although kills interrupt it, and replays', async () => {
   const nemeses = [
     { name: 'maintenance', parameters: { kinds: 'procedure', procedures: 'move', interval: '1s' } },
@@ -74,14 +98,15 @@ test('a procedure that fails after erasing a node does not blame the servers for
   expect(outcome.valid).toBe('unknown');
 });
 
-test('a late step waits for the recovery by the module: operated in vain', async () => {
+test.each([
+  ['operated', true],
+  ['operated in vain', false],
+  ['operated by n1', 'unknown'],
+])('a late step waits for the recovery by the module: %s', async (variant, valid) => {
   const faults = [{ at: 1e9, kind: 'maintenance/procedure', operation: 'move', node: 'n1' } as const];
-  const { outcome } = await runStore(
-    '',
-    { nodes: 2, timeLimit: 2e9, script: { faults } },
-    'operated in vain',
-  );
-  expect(outcome.valid).toBe(false);
+  const { outcome } = await runStore('', { nodes: 2, timeLimit: 2e9, script: { faults } }, variant);
+  expect(outcome.valid).toBe(valid);
+  if (valid === 'unknown') expect(JSON.stringify(outcome.verdicts)).toContain('did not bring back n2');
 });
 
 test('a restore follows the final reads, and may lose writes', async () => {

@@ -13,9 +13,11 @@ test.each<readonly [string, RegExp]>([
   ['read-only on n2', /with the key "x0" failed on n2/],
   ['freezing', /with the key "x0" failed for .*"bad index"/],
   ['shard', /every write with the keys .*"x6".* failed/],
+  ['closed', /no slot/],
+  ['corrupt', /bad checksum/],
   ['decaying', /returned -7, which was never written\./],
   ...[
-    ...['applying', 'mismatching', 'split'],
+    ...['clearing', 'applying', 'mismatching', 'matching', 'uncreating', 'split'],
     ...['discarding write on n1'],
     ...['reverting+not-found', 'second leader+leader'],
   ].map(
@@ -40,7 +42,7 @@ test.each([
   },
 );
 
-test('a register is read before a write can hide its loss in a procedure ', async () => {
+test('a register is read before a write can hide its loss in a procedure', async () => {
   const input = {
     system: STORE.replace('store.mjs', 'registers.mjs'),
     seed: 1,
@@ -94,7 +96,7 @@ test('a client that returns text for numbers gets no violation after a restore',
   expect((await restoreRegisters('+strings')).anomalies).toEqual([]);
 });
 
-test.each(['small', 'rotating', 'leader+throttled', 'sharded+strict+not-found'])(
+test.each(['fixed', 'small', 'upsert', 'rotating', 'leader+throttled', 'sharded+strict+not-found'])(
   'a correct store passes a restore: %s',
   async (traits) => {
     expect((await restoreRegisters(`+${traits}`, 3)).outcome.valid).toBe(true);

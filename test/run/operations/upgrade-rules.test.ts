@@ -45,6 +45,14 @@ test('the leader is upgraded last, and the final step is retried', async () => {
   expect(outcome.valid).toBe(true);
 });
 
+test('the followers of an upgraded leader are upgraded after the faults, and the final step follows', async () => {
+  const script = { faults: [upgrade(1e9, 'n2')] };
+  const { upgraded, ended, outcome } = await run('', 'usurped', { script, timeLimit: 2e9 });
+  expect(upgraded).toEqual(['n2', 'n1', 'n3']);
+  expect(ended('done')).toContain('upgrade.finalize');
+  expect(outcome.valid).toBe(true);
+});
+
 test('a mixed cluster in the supported order must recover as it is', async () => {
   const script = { faults: [upgrade(1e9, 'n2')] };
   const { upgraded, anomalies } = await run('', 'stalling', { script, timeLimit: 2e9 });

@@ -177,13 +177,16 @@ describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a shop on PostgreSQL', LONG
 });
 
 describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a pool with a timeout', LONG, () => {
-  test('is exhausted by a burst of requests that each take two connections', async () => {
-    const file = join(temporary('project'), `nested.yaml`);
+  test.each([
+    ['nested', 1, 'Pool exhaustion'],
+    ['overloaded', 0, '✓ valid'],
+  ])('a burst on the %s service exits with %i', async (name, code, text) => {
+    const file = join(temporary('project'), `${name}.yaml`);
     const trial = { operation: 1, names: ['POST /'], kind: 'burst', order: 'A', settle: '2s' };
-    writeFileSync(file, JSON.stringify({ system: './pool.test.mjs', workload: 'nested', seed: 1, trial }));
+    writeFileSync(file, JSON.stringify({ system: './pool.test.mjs', workload: name, seed: 1, trial }));
     expect(await momus('replay', file, '--runs', '0', ...store())).toMatchObject({
-      code: 1,
-      out: expect.stringContaining('Pool exhaustion'),
+      code,
+      out: expect.stringContaining(text),
     });
   });
 });

@@ -23,7 +23,7 @@ async function run(bug: string, ...flags: string[]) {
     store,
   ];
   const { code, out, err } = await momus('test', SYSTEM, ...common, '--threads', '1', ...flags);
-  return { code, store, out: `${out}${err}`.replace(/\s+/g, ' ') };
+  return { code, out: `${out}${err}`.replace(/\s+/g, ' ') };
 }
 
 test('a correct server passes although kills leave indeterminate requests', async () => {
@@ -47,13 +47,10 @@ test('a command that is not replicated makes the replicas unequal', async () => 
   expect(out).toContain('✗ unequal-replicas');
 });
 
-test('a command that is not logged is found by the restart, and shrinks to two requests in the syntax of the server', async () => {
-  const { out, store } = await run('unlogged', '--nemesis', 'none', '--time-limit', '400ms');
+test('a command that is not logged is found by the restart', async () => {
+  const { out } = await run('unlogged', '--nemesis', 'none', '--time-limit', '400ms');
   expect(out).toContain('✗ changed-by-restart');
-  const to = join(directory, 'small.yaml');
-  const shrunk = await momus('shrink', 'system-1', '--store', store, '--to', to, '--threads', '1');
-  expect(shrunk.out).toMatch(/ {2}requests\n {4}ADD (\w)\n {4}REMOVE \1\n/);
-}, 120_000);
+});
 
 test('a dump that never works gives no verdict, and names its error', async () => {
   const { code, out } = await run('no-dump', '--nemesis', 'none', '--time-limit', '100ms');

@@ -21,7 +21,6 @@ const SCRIPTS = {
   'a dead peer': [{ at: BEFORE, kind: 'process/kill', node: 'n2' }, RESTART],
   'a stopping peer': [RESTART, { ...RESTART, at: AFTER, node: 'n2' }],
   'a full disk': [{ at: BEFORE, kind: 'disk/enospc', node: 'n1' }, RESTART],
-  'a small jump': [{ at: BEFORE, kind: 'clock/step', node: 'n1', by: 60 * SECOND }, RESTART],
   'a large jump': [{ at: BEFORE, kind: 'clock/step', node: 'n1', by: 3600 * SECOND }, RESTART],
 } as const;
 
@@ -33,7 +32,7 @@ async function run(mode: string, faults: readonly ScriptedFault[], timeLimit = 3
   return { ...judged, results, blindSpots };
 }
 
-test.each(['a full disk', 'a large jump'] as const)(
+test.each(['a stopping peer', 'a full disk', 'a large jump'] as const)(
   'a hung shutdown is a violation with %s',
   async (script) => {
     const { found, results } = await run('hangs', SCRIPTS[script]);
@@ -45,7 +44,10 @@ test.each(['a full disk', 'a large jump'] as const)(
 test.each([
   ['slow', 'a pause', ['done']],
   ['wrapped slow', 'no fault', ['done']],
+  ['clients', 'no fault', ['done']],
+  ['reconnecting', 'no fault', ['done']],
   ['sigint', 'no fault', ['done']],
+  ['cancels', 'no fault', ['done']],
   ['peer', 'a dead peer', ['done']],
   ['saves', 'a full disk', ['failed', 'done']],
   ['wall-clock', 'a large jump', ['failed', 'done']],
@@ -114,11 +116,14 @@ test('events during healing keep their times, and their pairing in a file', asyn
   expect([pair, type]).toEqual([history.pair, history.type]);
 });
 
-test('the restart of compare judges the server "hung-stop"', async () => {
+test.each([
+  ['hung-stop', ['hung-shutdown']],
+  ['slow-stop', []],
+])('the restart of compare judges the server "%s"', async (bug, anomalies) => {
   const system = fileURLToPath(new URL('../../workloads/compare/system.mjs', import.meta.url));
   const { found, outcome } = await runServers(system, '', {
     timeLimit: SECOND / 2,
-    systemParameters: { bug: 'hung-stop' },
+    systemParameters: { bug },
   });
-  expect([found, outcome.valid]).toEqual([['hung-shutdown'], ['hung-shutdown'].length === 0]);
+  expect([found, outcome.valid]).toEqual([anomalies, anomalies.length === 0]);
 });

@@ -23,7 +23,7 @@ const handlers = {
     handlers['wall-clock'](Number(fs.readFileSync(stamp)));
   },
   slow: () => setTimeout(exit, 15e3),
-  'too-slow': () => setTimeout(exit, 30e3),
+  
   clients: () => server.close(exit),
   reconnecting: () => setInterval(() => sockets.size === 0 && exit(), 3333),
   peer: () => setInterval(() => net.connect(7000, peer, exit).on('error', () => {}), 1e3),

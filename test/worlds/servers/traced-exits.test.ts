@@ -16,7 +16,6 @@ const canRun = canBuild && (await whyNoVirtualTime()) === undefined;
 
 const FAULTS = {
   EIO: { at: SECOND, kind: 'disk/eio', node: 'n1', probability: 1 },
-  ENOSPC: { at: SECOND, kind: 'disk/enospc', node: 'n1' },
 } as const;
 
 /** Runs the server under a shell script, in which SERVER is its command. */
@@ -37,6 +36,7 @@ test.runIf(canRun).each([
   ['immediate', 'EIO', [], []],
   ['later', 'EIO', ['crashed'], []],
   ['stored', 'EIO', [], ['rc == 0']],
+  ['handed', 'EIO', [], ['rc == 0']],
   ['unusual', 'EIO', [], ['outcome == 0']],
 ] as const)(
   'the assertion "%s" after %s has the anomalies %j and the blind spots %j',

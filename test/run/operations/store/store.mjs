@@ -12,7 +12,7 @@ const proceduresOf = (variant, operator) => ({
     changesVersion: variant === 'versioned',
     mayBeAbandoned: variant === 'abandoned',
     async run(node, { stop, save, erase, restore, start, step }) {
-      if (variant !== 'careless') await stop(node);
+      await stop(node);
       if (variant === 'abandoned') {
         let attempts = 0;
         return step('ask twice', async () => ++attempts > 1);
@@ -20,8 +20,7 @@ const proceduresOf = (variant, operator) => ({
       if (variant.startsWith('operated')) await step('ask the peers', async () => operator.hasRecovered);
       await save(node);
       await erase(node);
-      if (variant === 'blocked' || variant === 'mistyped')
-        await step('mount', async () => variant === 'mistyped' && node.disk.mount());
+      if (variant === 'mistyped') await step('mount', async () => node.disk.mount());
       await restore(node);
       await start(node, { mode: variant === 'operated' ? 'moved' : variant || 'moved' });
       await step('verify', async () => (await call(node, { f: 'mode' })) === 'moved');

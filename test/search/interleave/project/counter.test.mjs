@@ -51,20 +51,19 @@ test('in process', HASTY, async () => {
   assert.equal((await call('GET')).count, 1);
 });
 
-for (const isAtomic of [false, true])
-  test(isAtomic ? 'atomic steps' : 'racy steps', HASTY, async ({ host, record }) => {
-    await host('redis').start(...REDIS);
-    // A static import would slow down every run of the other tests.
-    const { Redis } = await import('ioredis');
-    const redis = new Redis('redis://redis', { autoResendUnfulfilledCommands: false, commandTimeout: 1_000 });
-    redis.on('error', () => {});
-    const add = async (n) =>
-      void (await (isAtomic ? redis.incrby('n', n) : redis.set('n', Number(await redis.get('n')) + n)));
-    await record('add', 1, add);
-    await record('add', 2, add);
-    assert.equal(await record('read', null, () => redis.get('n')), '3');
-    redis.disconnect();
-  });
+// A control of `npm run bench -- interleave`.
+test('atomic steps', HASTY, async ({ host, record }) => {
+  await host('redis').start(...REDIS);
+  // A static import would slow down every run of the other tests.
+  const { Redis } = await import('ioredis');
+  const redis = new Redis('redis://redis', { autoResendUnfulfilledCommands: false, commandTimeout: 1_000 });
+  redis.on('error', () => {});
+  const add = async (n) => void (await redis.incrby('n', n));
+  await record('add', 1, add);
+  await record('add', 2, add);
+  assert.equal(await record('read', null, () => redis.get('n')), '3');
+  redis.disconnect();
+});
 
 test('checked', async ({ host, record, check }) => {
   await host('api').start('counter.mjs', 'racy');
