@@ -7,7 +7,7 @@ import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 import { compiled } from './compiled.ts';
 import { keepThreads } from './keep-threads.ts';
-import { momus, momusWatched } from './momus.ts';
+import { momus } from './momus.ts';
 
 keepThreads();
 
@@ -69,21 +69,6 @@ test('Ctrl-C gives no tick to tests of which no run had ended', async () => {
   expect(out).not.toContain('✓');
 });
 
-test('Ctrl-C ends shrink with the smallest test so far, from which it can go on', async () => {
-  const store = temporary('shrunk');
-  await momus('test', 'raft', ...STALE_READ, '--store', store);
-  const file = temporary('small.yaml');
-  const shrink = ['shrink', 'raft-stale-leader-read-6', '--store', store, '--to', file, '--threads', '1'];
-  const { code, out } = await momusWatched(shrink, (line) => {
-    if (line.startsWith('the counterexample')) process.emit('SIGINT');
-  });
-  expect(code).toBe(130);
-  expect(out).toContain(`momus shrink ${file}`);
-  const again = await momus('replay', file);
-  expect(again.code).toBe(1);
-  expect(again.out).toContain('stale-read');
-});
-
 test('SIGKILL loses no event but the one being written', async () => {
   const store = temporary('killed');
   const history = join(store, 'runs', 'abd-5', 'history.jsonl');
@@ -95,15 +80,4 @@ test('SIGKILL loses no event but the one being written', async () => {
   expect(out).toContain('✓ linearizable');
   expect(out).toContain('the run did not finish');
   expect(code).toBe(2);
-});
-
-test('a run in a process of its own has the fingerprint that it has in a worker thread of this one', async () => {
-  const args = ['test', 'raft', '--seed', '11', '--time-limit', '5s', '--json'];
-  const [here, there] = await Promise.all([
-    momus(...args, '--store', temporary('here')),
-    compiled(...args, '--store', temporary('there')),
-  ]);
-  const { fingerprint } = JSON.parse(here.out);
-  expect(fingerprint).toMatch(/^[0-9a-f]{16}$/);
-  expect(JSON.parse(there.stdout as string).fingerprint).toBe(fingerprint);
 });

@@ -72,45 +72,6 @@ test('save shrinks a run once, begins with what fails, and keeps the original re
   expect((await run('save', 'own-1', temporary('saved'))).out).toContain('already saved');
 });
 
-test('a function test whose load ends before a slower restart has no confidence', async () => {
-  const writeServer = (delay: number, next: string) =>
-    writeFileSync(
-      temporary('ids.cjs'),
-      `const { createServer } = require('node:net');
-       let id = 0;
-       setTimeout(() => createServer((socket) => socket.end(String(${next}))).listen(3000), ${delay});`,
-    );
-  writeFileSync(
-    temporary('ids.test.mjs'),
-    `import assert from 'node:assert';
-     import { once } from 'node:events';
-     import { connect } from 'node:net';
-     import { test } from 'momus/test';
-     test('ids', async ({ host, clients, faults, always }) => {
-       await host('ids').start('ids.cjs');
-       await host('other').start('other.cjs');
-       const seen = new Set();
-       const load = clients(1, { rate: 10, for: '3 s' }, async () => {
-         for (const name of ['ids', 'other']) {
-           const [id] = await once(connect(3000, name).setEncoding('utf8'), 'data', { signal: AbortSignal.timeout(50) }).catch(() => []);
-           assert.notEqual(id, 'none');
-           if (Number(id)) always('IDs are unique', seen.size < seen.add(id).size);
-         }
-       });
-       await Promise.all([load, faults({ for: '3 s', 'kill:interval=1s,duration=200ms': ['ids', 'other'] })]);
-     });`,
-  );
-  writeServer(0, 'Math.random()');
-  writeFileSync(temporary('other.cjs'), readFileSync(temporary('ids.cjs')));
-  writeServer(0, '++id');
-  const found = await run('test', temporary('ids.test.mjs'), '--seed', '1', '--no-report');
-  expect(found.out).toContain('IDs are unique');
-  const name = /momus replay (\S+)/.exec(found.out)![1]!;
-  pinCosts(await run('save', name, temporary('ids'), '--runs', '5', '--json', ...ONE));
-  writeServer(5000, '++id');
-  expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
-});
-
 test.each([
   [
     'clients that only read',

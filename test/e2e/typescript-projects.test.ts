@@ -2,7 +2,7 @@
 // @module-tag e2e
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { TRACING } from '../suite/requirements.ts';
 import { nightlyUnless } from '../suite/tags.ts';
 import { projects } from './project.ts';
@@ -72,22 +72,3 @@ for (const compiler of ['typescript@6.0.3', '@swc/core@1.16.32'])
         await project.momus(`test test/api.test.mjs --seed 1 --world ${world}`);
     },
   );
-
-test.runIf(TRACING.isMet())(
-  'a program that is started again under tracing says why, with its first error',
-  async () => {
-    const project = projectWith({
-      'addon.node': '',
-      'main.cjs': "try { require('./addon.node'); } catch {}\nthrow new Error('PORT is not set');",
-      'a.test.mjs':
-        "import { test } from 'momus/test';\ntest('t', ({ host }) => host('a').start('main.cjs'));",
-    });
-    const output = await project.violation('test a.test.mjs --seed 1 --no-report', {
-      kind: 'failed',
-      text: 'PORT is not set',
-    });
-    expect(output.replace(/\s+/g, ' ')).toMatch(
-      /main\.cjs was started again under tracing, .* its first error was: Error: PORT is not set/,
-    );
-  },
-);

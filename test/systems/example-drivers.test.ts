@@ -53,7 +53,9 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
     await expectValidAndDeterministic(join(cwd, 'redis.mjs'), { systemParameters: { language: 'go' } });
   });
 
-  test('a nemesis of the general campaign finds the duplicate of a retry, and passes without the retry', async () => {
+  test('a nemesis of the general campaign finds the duplicate of a retry, and passes without the retry', {
+    tags: ['nightly'],
+  }, async () => {
     const system = join(examples(), 'redis.mjs');
     const registry = await registryWith({ system });
     const [planned] = generalCampaign(registry, {

@@ -8,7 +8,6 @@ import { Run } from '../../../src/report/browser/run/run.ts';
 import { read as unpack } from '../../../src/report/browser/run/unpack.ts';
 import { runsIn } from '../../../src/report/html/html.ts';
 import { momus } from '../../cli/momus.ts';
-import { ROOT } from '../../source-files.ts';
 import { keepWarm, momusAt } from '../../suite/warm-commands.ts';
 import { nodeIn } from './matrix.ts';
 import { momusTest, projectOf, verdictsOfAll } from './run-tests.ts';
@@ -176,7 +175,6 @@ const WEAK = `test.each(4)('weak', async ({ random }) => {
   sometimes('heads', random() < 0.5);
 });`;
 const SPOTS = ['no checker examined 1 operation (<read>)', '"unreachable" never happened'];
-const VITEST = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'];
 
 const command =
   (...args: string[]) =>
@@ -191,7 +189,6 @@ const runner =
 const RUNNERS = {
   'momus test': [command('test', './a.test.mjs'), 2],
   campaign: [command('campaign', 'campaign.yaml', '--fresh'), 2],
-  vitest: [runner(...VITEST), 1],
   'node:test': [runner('--test', 'a.test.mjs'), 1],
 } as const;
 

@@ -23,7 +23,7 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     await addShop(project);
   });
 
-  test('a compose project with asynchronous commits loses writes', async () => {
+  test('a compose project with asynchronous commits loses writes', { tags: ['nightly'] }, async () => {
     const unsafe = project.with({ COMMIT: 'off' });
     const lostWrite = { kind: 'failed', text: 'strictly equal' };
     await unsafe.violation('test ./shop/commits.test.mjs --seed 1 --no-report', lostWrite);
@@ -33,7 +33,7 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     await project.momus('test ./shop/commits.test.mjs --seed 1');
   });
 
-  test('the networks of a compose file are isolated', async () => {
+  test('the networks of a compose file are isolated', { tags: ['nightly'] }, async () => {
     await project.momus('test ./networks/networks.test.mjs');
   });
 
@@ -73,7 +73,9 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     await project.run('docker rm --force shop-a shop-b');
   });
 
-  test('Momus starts itself in a container, as on macOS, and SIGKILL leaves no container', async () => {
+  test('Momus starts itself in a container, as on macOS, and SIGKILL leaves no container', {
+    tags: ['nightly'],
+  }, async () => {
     const wallet = empty().with({ ...ENGINE, MOMUS_CONTAINER: 'as-needed' });
     wallet.copy('test/e2e/wallet', '.');
     wallet.write('package.json', '{ "momus": { "container": { "image": "node-with-postgres:26" } } }');

@@ -65,8 +65,9 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
     });
   });
 
-  test('serializable reads of etcd are stale', () =>
-    expectFound(project, `etcd --world linux ${STALE_READS}`, 'stale-read'));
+  test('serializable reads of etcd are stale', { tags: ['nightly'] }, () =>
+    expectFound(project, `etcd --world linux ${STALE_READS}`, 'stale-read'),
+  );
 
   test('PostgreSQL allows write skew at repeatable read', { tags: ['nightly'] }, () =>
     expectFound(

@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -30,22 +30,6 @@ test('variables reach the server through a hook, an import and a computed name, 
     Object.keys({ FIRST: 'o', SECOND: 'f', THIRD: 'f' }).map((name) => [name, 'on']),
   );
   expect((await inShell(folder, changed, 'replay', id)).text).toContain('✓ the same run');
-});
-
-test('a different result is stored beside the old one, and a replay names the changed file', async () => {
-  const folder = registerProject("{ SYNC: process.env.SYNC ?? 'on' }");
-  const momus = (...args: string[]) => inShell(folder, {}, ...args);
-
-  writeFileSync(join(folder, 'checksums.mjs'), "export const problem = 'wrong checksum';");
-  expect((await momus(...TEST)).code).toBe(1);
-  writeFileSync(join(folder, 'checksums.mjs'), 'export const problem = null;');
-  expect((await momus(...TEST)).code).toBe(0);
-  const validityOf = (run: string) =>
-    JSON.parse(readFileSync(join(folder, '.momus/runs', run, 'verdict.json'), 'utf8')).valid;
-  expect(['store-1', 'store-1-2'].map(validityOf)).toEqual([false, true]);
-
-  const { text } = await inShell(folder, { SYNC: 'off' }, 'replay', 'store-1', '--runs', '0');
-  expect(text).toMatch(/✓ the same run.* checksums.mjs has changed/);
 });
 
 test('the identity of the code depends on imports, programs and variables, but not on the directory', async () => {

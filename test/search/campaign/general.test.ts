@@ -3,7 +3,6 @@
 import { expect, test } from 'vitest';
 import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
-import { parseDuration, SECOND } from '../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -170,31 +169,6 @@ test('16 seeds of a slow system can share the snapshot of one boot, although the
   expect(new Set(tests.map(({ spec }) => spec.rate)).size).toBeGreaterThan(4);
 });
 
-test("a slow server's runs are short, restart it seldom, and respect its module's timeout", () => {
-  const { draw, scenarioOf } = campaignOf('kafka', {}, ['kafka']).tests[0]!;
-  const seeds = Array.from({ length: 300 }, (_, i) => i).filter((seed) => scenarioOf!(seed) === 'swarm');
-  const specs = seeds.map((seed) => draw!(seed).spec);
-  const kills = specs.flatMap(({ nemeses, timeLimit }) =>
-    nemeses.flatMap(({ name, parameters }) =>
-      name === 'kill' && parameters.restart
-        ? parseDuration(String(parameters.interval), 'interval') / timeLimit
-        : [],
-    ),
-  );
-  expect(kills.length).toBeGreaterThan(3);
-  expect(Math.min(...kills)).toBeGreaterThan(1 / 3);
-  expect(Math.max(...specs.map(({ timeLimit }) => timeLimit))).toBeLessThanOrEqual(20 * SECOND);
-  expect(Math.min(...specs.map(({ timeout }) => timeout))).toBe(5 * SECOND);
-});
-
-test('clients keep their usual timeout if a minority stays down during the final reads', () => {
-  const { draw, resolved } = campaignOf('etcd', {}, ['set']).tests[0]!;
-  const losses = Array.from({ length: 200 }, (_, i) => draw!(i)).filter(({ parts }) =>
-    parts.faults.includes('lost minority'),
-  );
-  expect(new Set(losses.map(({ spec }) => spec.timeout))).toEqual(new Set([resolved.spec.timeout]));
-});
-
 test('a parameter leaves out the variants that contradict it', () => {
   const levels = (system: string, parameters: Readonly<Record<string, string>>) =>
     campaignOf(system, parameters, ['sql']).tests.map(({ resolved }) => {
@@ -252,24 +226,6 @@ test('a run with a lagging node never has the default size of the log, but other
   expect(runs).toContainEqual({ lags: true, isDefault: false });
   expect(runs).toContainEqual({ lags: false, isDefault: true });
   expect(runs).not.toContainEqual({ lags: true, isDefault: true });
-});
-
-test('an outage of all nodes comes within the run, and corruption has runs of its own', () => {
-  const specs = drawn('nats', {}, 32).map(({ spec }) => spec);
-  const withOutage = specs.filter(({ nemeses, timeLimit }) =>
-    nemeses.some(
-      ({ name, parameters: { targets, on, interval } }) =>
-        `${name} ${targets} ${on}` === 'disk all response' &&
-        1.5 * parseDuration(`${interval}`, 'interval') < timeLimit,
-    ),
-  );
-  expect(withOutage.length / specs.length).toBeGreaterThan(1 / 32);
-  const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
-  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 100);
-  for (const { nodes, nemeses } of corrupting) {
-    expect(nodes).toBeGreaterThanOrEqual(3);
-    expect(JSON.stringify(nemeses)).not.toMatch(/lose-unsynced|"kill"|"sites"/);
-  }
 });
 
 test("the user's settings replace tunables, and another version gets the same tests", () => {

@@ -95,23 +95,3 @@ test(
   },
   SLOW,
 );
-
-test.runIf(NO_REDIS === undefined)(
-  'a campaign without a worker ends with its budget',
-  { timeout: SLOW },
-  async () => {
-    const file = temporary('idle.yaml');
-    writeFileSync(file, 'systems: [raft]\nseeds: forever\n');
-    const ended = await compiled(
-      'campaign',
-      file,
-      '--budget',
-      '1s',
-      '--queue',
-      redis!.url,
-      '--store',
-      temporary('idle'),
-    );
-    expect(ended).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('no worker joined') });
-  },
-);

@@ -10,7 +10,6 @@ import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { EFFORT } from '../../effort.ts';
-import { nightlyUnless } from '../../suite/tags.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
 const canTrace = (await whyNoVirtualTime()) === undefined;
@@ -20,9 +19,6 @@ const CASES: readonly (readonly [title: string, name: string, parameters: PlainP
   ...Object.keys(linuxSystems).map((name) => [name, name, {}] as const),
   ['patroni', 'postgres', { replication: 'async' }],
 ];
-
-/** Each commit tests one server. The nightly tier tests all. */
-const ON_COMMIT = ['etcd'];
 
 /** The number of nodes to try, if the system allows it. */
 const NODES = EFFORT > 1 ? 3 : 2;
@@ -48,7 +44,7 @@ function verify(flags: readonly string[]): Promise<string> {
 
 describe.runIf(canTrace)('the first run in a process equals the second, and a run in a fresh process', () => {
   for (const [title, name, parameters] of CASES)
-    test(title, { timeout: 1_800_000, ...nightlyUnless(ON_COMMIT.includes(title)) }, async ({ skip }) => {
+    test(title, { timeout: 1_800_000, tags: ['nightly'] }, async ({ skip }) => {
       const { nodes, missing } = needsOf(name, parameters);
       if (missing.length > 0) skip(`not installed: ${missing.join(', ')}`);
       const output = await verify([

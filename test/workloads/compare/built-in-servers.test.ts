@@ -5,6 +5,7 @@ import { randomOf } from '../../../src/core/world/random.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { ETCD, POSTGRES, PYTHON, REDIS, SQLITE, TRACING } from '../../suite/requirements.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
 
 function resolved(system: string, systemParameters: Record<string, string> = {}): SystemTest {
   const faults = [
@@ -24,7 +25,7 @@ describe.each([
 ] as const)('%s', (system, parameters, needs) => {
   test.runIf([TRACING, ...needs].every((need) => need.isMet()))(
     'equals its reference node across a power loss and a restart',
-    { timeout: 300_000 },
+    { timeout: 300_000, ...nightlyUnless(system !== 'postgres') },
     async () => {
       const { outcome } = await runSpec(resolved(system, parameters));
       const { counts, vacuous } = outcome.verdicts.find(({ checker }) => checker === 'compare')!;

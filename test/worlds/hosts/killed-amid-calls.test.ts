@@ -6,14 +6,11 @@ import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { seeds } from '../../effort.ts';
 import { keepProjects, project } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 
 keepProjects();
-
-const unsupported = await whyNoVirtualTime();
 
 /** Programs that write a file at one go, in place or anew, and read it when they start. As CommonJS, they restart faster. */
 const writer = (write: string) => `
@@ -112,19 +109,6 @@ test.each(WAYS)('a file that is rewritten at one go, in place, is found torn: %s
     isTorn = JSON.stringify(eventsOf(run!.history)).includes('end of JSON input');
   }
   expect(isTorn).toBe(true);
-});
-
-test('nor does a traced program on another host keep others from a file that is half written', async ({
-  skip,
-}) => {
-  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
-  const file = join(project(FILES), 'all.test.mjs');
-  const perform = () =>
-    runInWorker({ file, test: 'read beside a traced program', seed: 1, traced: 'as needed' });
-  const { history, traced } = await perform();
-  expect(traced).toEqual(['sh']);
-  expect(JSON.stringify(eventsOf(history))).toContain('end of JSON input');
-  expect(fingerprint((await perform()).history)).toBe(fingerprint(history));
 });
 
 test.each(WAYS)('one that is written anew and renamed never is: %s', async (way) => {

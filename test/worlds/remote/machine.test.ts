@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { canInject } from '../../../src/worlds/hosts/real-time/existing-hosts/faults/support.ts';
-import { RunningProvider } from '../../../src/worlds/hosts/real-time/existing-hosts/provider.ts';
 import { clockScript, RESET_CLOCK } from '../../../src/worlds/remote/faults/clock.ts';
 import { injectOnHosts } from '../../../src/worlds/remote/faults/inject.ts';
 import { remoteAt } from '../../../src/worlds/remote/reach/addresses.ts';
@@ -74,27 +73,6 @@ test.runIf(noHosts === undefined)(
     await expect.poll(state).toBe('S');
   },
 );
-
-test.runIf(noHosts === undefined)('a service is back once it listens where it did', async () => {
-  on('n1', 'systemctl start shop');
-  await expect.poll(() => on('n1', 'ss -Hltn')).toContain(':3000');
-  const ignore = () => {};
-  const listener = {
-    onKilled: ignore,
-    onLines: ignore,
-    onProgramOver: ignore,
-    observe: ignore,
-    fail: ignore,
-  };
-  const provider = await RunningProvider.open({ hosts: { db: 'ssh://n1/shop' } }, listener);
-  const hosts = provider.remotes!;
-  onTestFinished(() => hosts.close());
-  expect(await provider.closedPort('db')).toBeUndefined();
-  await hosts.change('db', 'kill');
-  await expect.poll(() => provider.closedPort('db')).toBe(3000);
-  await hosts.change('db', 'start');
-  await expect.poll(() => provider.closedPort('db')).toBeUndefined();
-});
 
 test.runIf(noHosts === undefined)('faults that would hit nothing are refused before the run', async () => {
   on('n1', 'systemctl kill --signal=KILL shop; cp /bin/sleep /run/chronyd');

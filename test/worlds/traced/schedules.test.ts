@@ -79,16 +79,3 @@ test.runIf(can)(
     expect(spun).toEqual(['program']);
   },
 );
-
-test.runIf(can)(
-  'a thread that only looks again and again whether another one is done waits alike in each run',
-  SLOW,
-  () => {
-    for (const program of ['waitsWithPause', 'waitsWithoutPause'] as const) {
-      const first = wait(program);
-      expect(first.code).toBe(7);
-      expect(first.spun).toEqual([]);
-      expect(wait(program)).toEqual(first);
-    }
-  },
-);

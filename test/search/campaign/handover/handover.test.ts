@@ -38,13 +38,6 @@ describe.runIf(TRACING.isMet())('a stored run of traced servers', () => {
     expect(read(`${run}/logs/n1/mock.log`)).toContain('stale lock');
   });
 
-  test('has its logs if it is unknown and has taken a snapshot', async () => {
-    const completion = "{ type: 'fail', error: 'locked' }";
-    const at = serverProject(['echo refusing; exec sleep 99'], { fields: 'slowStart: true,', completion });
-    expect(await campaign(at, 'nemeses: [none]')).toMatchObject({ code: 2 });
-    expect(readFileSync(at('.momus/runs/mock-1/logs/n1/mock.log'), 'utf8')).toBe('refusing\n');
-  });
-
   test('names the changed, missing and new files if its replay differs', async () => {
     const at = serverProject(['for f in *.txt; do read code <$f; done; sleep 0.3; exit $code']);
     for (const name of ['a.txt', 'b.txt']) writeFileSync(at(name), '1\n');

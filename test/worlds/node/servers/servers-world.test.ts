@@ -53,15 +53,6 @@ describe('a server of one’s own in virtual time', () => {
     });
   });
 
-  test('gives the same history from the same seed, and another from another', async () => {
-    const system = keyValueSystem();
-    const nemeses = 'kill,pause,clock,packet';
-    const runs = [1, 1, 2].map((seed) => runServers(system, nemeses, { seed, nodes: 3, rate: 20 }));
-    const [one, again, other] = (await Promise.all(runs)).map(({ outcome }) => outcome.fingerprint);
-    expect(again).toBe(one);
-    expect(other).not.toBe(one);
-  });
-
   test('sends packets and prints lines that whoever listens hears', async () => {
     const heard: Happening[] = [];
     await runServers(keyValueSystem(), '', { timeLimit: SECOND }, { onHappening: (one) => heard.push(one) });

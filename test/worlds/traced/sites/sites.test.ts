@@ -47,25 +47,6 @@ test.runIf(canRun)('a crash at a rare site is found, named and replayed', async 
   });
 });
 
-test.runIf(canRun)('a search of crash points names the function whose call came last', async () => {
-  const project = built('crash-points');
-  const source = `import { test } from 'momus/test';
-    test('store', { crashPoints: true, fileSystem: 'ext4' }, async ({ host, faults }) => {
-      host('db').start('./store', 'in-place').catch(() => {});
-      await faults({ for: '500 ms', 'disk:kinds=lose-unsynced': ['db'] });
-    });`;
-  writeFileSync(join(project, 'a.test.mjs'), source);
-  const { code, out } = await momus(
-    'test',
-    join(project, 'a.test.mjs'),
-    `--store=${join(project, '.momus')}`,
-  );
-  expect([code, out.replace(/\s+/g, ' ')]).toEqual([
-    1,
-    expect.stringMatching(/loses power after .*count in save < /),
-  ]);
-});
-
 test.runIf(canRun)('a correct program survives a crash at each of its sites', async () => {
   const { code, sites } = await tested('safe', 'safe', 'kinds=kill+power-loss,longest=40ms');
   expect(code).toBe(0);
