@@ -80,11 +80,19 @@ describe.each(WITH_KNOWN)('release %s', (release) => {
     const trialsIn = (sites: ReturnType<typeof read>) =>
       Object.entries(sites).map(([name, { trials }]) => [name, trials]);
     const stored = read(existsSync(join(store, 'learned')) ? 'learned/sites' : 'sites');
-    const tried = Object.keys(stored).filter((name) => Object.keys(stored[name]!.trials).length > 0);
+    // Steps that differ only in their number share an ID, and so one count.
+    const tried = Object.values(Object.groupBy(Object.keys(stored), (name) => parseSite(name).id))
+      .flatMap((names) => (names!.length === 1 ? names! : []))
+      .filter((name) => Object.keys(stored[name]!.trials).length > 0);
     expect(tried).not.toEqual([]);
 
     const { spec } = resolveSpec(
-      { system: 'etcd', world: 'virtual', nemeses: [{ name: 'sites', parameters: {} }], seed: 1 },
+      {
+        system: 'etcd',
+        world: 'virtual',
+        nemeses: ['sites', 'recoveries'].map((name) => ({ name, parameters: {} })),
+        seed: 1,
+      },
       registry,
     );
     const tables = new SiteTables(store);

@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag gate
-import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
+
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, globSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { encodeEvent } from '../../histories/encode.ts';
 import { comparableEvent, fingerprint } from '../../histories/fingerprint.ts';
 import type { History } from '../../histories/history.ts';
 import { readHistory } from '../../histories/read.ts';
+import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import { specSchema } from '../../src/core/spec/schema.ts';
 import { read } from '../../src/report/browser/run/unpack.ts';
 import { runsIn } from '../../src/report/html/html.ts';

@@ -15,7 +15,7 @@ import { compatibleServer } from '../../src/systems/servers/index.ts';
 const process = { name: 'db', command: ['db'] };
 
 function load(top: object, deployed: object, parameters = {}) {
-  const deploy = (options) => ({
+  const deploy = (options: { parameters: { late?: boolean } }) => ({
     processes: () => [process],
     ...(options.parameters.late ? parameters : deployed),
   });
@@ -74,18 +74,19 @@ test('a module may have fields of its own that begin with an underscore', () => 
 });
 
 test('every built-in system, workload and nemesis has only known fields, so that a module may extend it', () => {
-  const inSystem = (system) => {
+  const inSystem = (system: (typeof registry.systems)[string]) => {
     const parameters = readParameters(system.parameters, {}, system.name);
     const deployment = system.deploy({
-      workload: Object.keys(system.serves)[0],
+      workload: Object.keys(system.serves)[0]!,
       bugs: new Set(),
       parameters,
     });
-    const fields = deployment.program
-      ? ACTOR_DEPLOYMENT
-      : deployment.greetings
-        ? MESSAGE_DEPLOYMENT
-        : SERVER_DEPLOYMENT;
+    const fields =
+      'program' in deployment
+        ? ACTOR_DEPLOYMENT
+        : 'greetings' in deployment
+          ? MESSAGE_DEPLOYMENT
+          : SERVER_DEPLOYMENT;
     return [...unknownFields(system.name, system, SYSTEM), ...unknownFields(system.name, deployment, fields)];
   };
   expect([

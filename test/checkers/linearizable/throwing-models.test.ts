@@ -13,7 +13,7 @@ const seat = (reject: (result: unknown, expected: string) => void) => ({
   },
 });
 
-const verdictOf = (checker, ...results: string[]) =>
+const verdictOf = (checker: Parameters<typeof runChecker>[0], ...results: string[]) =>
   runChecker(checker, historyWith(...results.map((result, process) => ({ process, f: 'reserve', result }))), {
     budget: DEFAULT_BUDGET,
   });

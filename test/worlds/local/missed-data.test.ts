@@ -28,8 +28,8 @@ test.runIf((whyNoLinuxWorld() ?? whyNoFuseDisks()) === undefined)(
   'a test is unknown if its power losses cannot reach the data',
   { ...REAL, tags: ['needs-tun', 'needs-fuse'] },
   async () => {
-    const namesIn = ({ verdicts }) => blindSpotsOf(verdicts).map(({ name }) => name);
     const missed = withUnverified(await outcomeWith('home'));
+    const namesIn = ({ verdicts }: typeof missed) => blindSpotsOf(verdicts).map(({ name }) => name);
     expect(missed.verdicts.at(-1)).toMatchObject({
       valid: 'unknown',
       reason: expect.stringContaining('ineffective-fault:power-loss'),
