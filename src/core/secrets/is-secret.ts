@@ -23,9 +23,18 @@ const SWITCH = /^(on|off|yes|no|true|false|none|[01])?$/i;
 const PLAIN = /^(.{0,5}|[A-Z]?[a-z]{1,14}|\.{0,2}\/\S*\.\w+)$/;
 const ADDRESS = /^[a-z][\w+.:-]*:\/\//i;
 
-/** The login of an address, a password in a query or a connection string, an `Authorization` header, or a private key. */
-const CARRIES_CREDENTIAL =
-  /:\/\/[^/\s]*@|(password|pwd|token|secret)"?=|[?&]\w*(key|sig|signature|code|auth|pass)=|^(basic|bearer) \S{8,}$|PRIVATE KEY/i;
+/** Values that contain a credential among other text. */
+const CARRIES_CREDENTIAL = [
+  // The login of a URL, of Go's MySQL driver, and of Oracle's.
+  /:\/\/[^/\s]*@|\w:[^\s@]+@(?!sha\d+:)[\w(/[]|^jdbc:\S+\/\S+@/,
+  // An entry of a connection string, of JSON or of YAML.
+  /(password|passwd|pwd|token|secret)("?=|\\?["']\s*:|: )/i,
+  /[?&]\w*(key|sig|signature|code|auth|pass)=/i,
+  // Flags, and the directives of Redis.
+  /(^|\s)(--?[\w.-]*(password|passwd|[-.]pass|secret|token|api-?key)|(--)?(requirepass|masterauth))[ =]+[^\s-]/i,
+  /(^|\s)(--user|-u)[ =]?[a-z]\w*:\S|(^|\s)-p(?![\d:.]+(\s|$)|[a-z-]+(\s|$))\S/,
+  /^(basic|bearer) \S{8,}$|PRIVATE KEY/i,
+];
 
 /** A user of Redis or Valkey with a password, as in `user=app on >secret`. */
 const ACL_RULE = /^\w*USER (.* )?>\S/;
@@ -34,7 +43,7 @@ const ACL_RULE = /^\w*USER (.* )?>\S/;
 export function isSecret(givenName: string, value: string): boolean {
   const name = upperSnakeCase(givenName);
   if (SWITCH.test(value)) return false;
-  if (CARRIES_CREDENTIAL.test(value) || ACL_RULE.test(`${name} ${value}`)) return true;
+  if (CARRIES_CREDENTIAL.some((form) => form.test(value)) || ACL_RULE.test(`${name} ${value}`)) return true;
   if (isPasswordName(name) || (/HOOK/.test(name) && ADDRESS.test(value) && value.length > 40)) return true;
   if (CREDENTIAL.test(name) && !PLAIN.test(value) && !ADDRESS.test(value)) return true;
   if (IDENTIFIER.test(name) && /^[\da-f-]+$/i.test(value)) return false;
