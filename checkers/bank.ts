@@ -13,6 +13,7 @@ import { describeOp, formatValue, keySuffix } from './history/describe.ts';
 import { malformed } from './history/malformed.ts';
 import { type Operation, operationsByKey } from './history/operations.ts';
 import { type Phrase, phrase, type Words } from './history/phrase.ts';
+import { requireKnownOptions } from './known-options.ts';
 import { PeriodicChecker } from './online.ts';
 
 /** Options of `bank`. */
@@ -35,6 +36,7 @@ const FUNCTIONS = ['transfer', 'read'];
  * *no-balance*: an account whose balance isn't a number.
  */
 export function bank(options: BankOptions = {}): Checker {
+  requireKnownOptions('bank', options, { total: 0, negativeBalances: 0 });
   return {
     name: 'bank',
     about: 'transfers between accounts: every read shows all the money, and no overdrawn account',

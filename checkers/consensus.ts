@@ -9,6 +9,7 @@ import { healingOf, nodeOfOperation } from './history/final-reads.ts';
 import { identity } from './history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from './history/operations.ts';
 import { joined, type Phrase, phrase } from './history/phrase.ts';
+import { requireKnownOptions } from './known-options.ts';
 import { PeriodicChecker } from './online.ts';
 
 /** Options of `consensus`. */
@@ -29,6 +30,7 @@ const FUNCTIONS = ['propose'];
  * nodes, each process counts as a node.
  */
 export function consensus(options: ConsensusOptions = {}): Checker {
+  requireKnownOptions('consensus', options, { termination: 0 });
   const { termination } = options;
   return {
     name: 'consensus',

@@ -10,6 +10,7 @@ import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 
 /** Options of `availability`. */
 export interface AvailabilityOptions {
@@ -26,7 +27,9 @@ export interface AvailabilityOptions {
  * It also measures the fraction of successful operations on each side of a partition. A node is on the
  * majority side if it and the nodes that it can reach in both directions are more than half of all nodes.
  */
-export function availability({ demanded = false }: AvailabilityOptions = {}): Checker {
+export function availability(options: AvailabilityOptions = {}): Checker {
+  requireKnownOptions('availability', options, { demanded: 0 });
+  const { demanded = false } = options;
   return {
     name: 'availability',
     about:

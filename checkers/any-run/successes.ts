@@ -4,6 +4,7 @@ import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { permanentlyKilledNode } from '../history/faulty-nodes.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { CommonErrors } from './common-errors.ts';
 import { mostlyFailed } from './mostly-failed.ts';
 import { hasData, valuesRead, writes } from './reads.ts';
@@ -27,11 +28,9 @@ export const FEW_SUCCESSES = 'few-successes';
  * Reports a blind spot if the fraction of successes is between `least` and `LEAST_SHARE`, or if most operations
  * failed. Failures after a node was killed permanently are not counted.
  */
-export function successes({
-  least = LEAST_SHARE,
-  lenient = false,
-  finalReads,
-}: SuccessesOptions = {}): Checker {
+export function successes(options: SuccessesOptions = {}): Checker {
+  requireKnownOptions('successes', options, { least: 0, lenient: 0, finalReads: 0 });
+  const { least = LEAST_SHARE, lenient = false, finalReads } = options;
   return {
     name: 'successes',
     about: 'returns unknown if hardly any operation succeeded, since a pass would prove nothing',

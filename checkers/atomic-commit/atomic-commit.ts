@@ -10,6 +10,7 @@ import { identity } from '../history/identity.ts';
 import { entriesAbout, type LastLog } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { type Quantiles, quantiles } from '../structures/quantiles.ts';
 import {
   type Account,
@@ -47,6 +48,7 @@ export interface AtomicCommitOptions {
  * transactions that aborted although every participant had voted yes, as after a timeout.
  */
 export function atomicCommit(options: AtomicCommitOptions = {}): Checker {
+  requireKnownOptions('atomicCommit', options, { termination: 0 });
   return {
     name: 'atomic-commit',
     about: 'atomic commitment: all or none commit, and only what every participant voted for',

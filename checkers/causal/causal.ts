@@ -1,5 +1,6 @@
 import type { Budget, Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { arbitrationCycles } from './arbitration.ts';
 import { type CausalOrder, causalOrderOf } from './causal-order.ts';
@@ -38,10 +39,9 @@ const ABOUT: Readonly<Record<CausalLevel, string>> = {
  * at first), `cas` (value: `[old, new]`) and `delete`; the key identifies the register; each process is a session.
  * It also checks grow-only sets, with `add` (a unique element) and `read`.
  */
-export function causal({
-  level = 'causal',
-  ...initial
-}: InitialValues & { readonly level?: CausalLevel } = {}): Checker {
+export function causal(options: InitialValues & { readonly level?: CausalLevel } = {}): Checker {
+  requireKnownOptions('causal', options, { initial: 0, initialKeys: 0, level: 0 });
+  const { level = 'causal', ...initial } = options;
   const model: SessionModel = {
     name: level,
     about: ABOUT[level],
@@ -58,6 +58,7 @@ export function causal({
  * that keeps every session's own order. Operations as for `causal`.
  */
 export function pram(initial: InitialValues = {}): Checker {
+  requireKnownOptions('pram', initial, { initial: 0, initialKeys: 0 });
   const implied = ['read-your-writes', 'monotonic-reads', 'monotonic-writes'] as const;
   const model: SessionModel = {
     name: 'pram',

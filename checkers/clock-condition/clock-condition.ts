@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { checkConverse } from './converse.ts';
 import { describeEvent, entriesOf, type LoggedEvent, loggedEvents } from './event-logs.ts';
 import { checkLogEntries } from './log-entries.ts';
@@ -25,6 +26,7 @@ export interface ClockConditionOptions {
  * sender crashed, its receive and all causally later events are not checked.
  */
 export function clockCondition(options: ClockConditionOptions = {}): Checker {
+  requireKnownOptions('clockCondition', options, { strong: 0 });
   const strong = options.strong ?? false;
   const name = strong ? 'strong-clock-condition' : 'clock-condition';
   return {

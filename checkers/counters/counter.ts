@@ -7,6 +7,7 @@ import { finalReadsOf, healingOf } from '../history/final-reads.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { joined, phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 
 /** Functions that change a counter, with their signs. All but `add` default to an amount of 1. */
@@ -27,7 +28,9 @@ export interface CounterOptions {
  * must include every add acknowledged before it began, and no add that failed or began after it ended. A
  * value outside these bounds is *out-of-bounds*. A read of null counts as the initial value.
  */
-export function counter({ initial = 0 }: CounterOptions = {}): Checker {
+export function counter(options: CounterOptions = {}): Checker {
+  requireKnownOptions('counter', options, { initial: 0 });
+  const { initial = 0 } = options;
   return {
     name: 'counter',
     about: 'reads of a counter lie between what must and what may have been added',

@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { count } from '../history/describe.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { reportGroupPositions } from './group-positions.ts';
 import {
   countUnseen,
@@ -43,6 +44,7 @@ export interface KafkaOptions {
  * still return nothing two minutes after the last fault.
  */
 export function kafka(options: KafkaOptions = {}): Checker {
+  requireKnownOptions('kafka', options, { isolatedWrites: 0, consumerGroup: 0 });
   return {
     name: 'kafka',
     about: 'append-only logs: no lost, duplicated or skipped messages; consistent, increasing offsets',

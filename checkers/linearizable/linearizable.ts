@@ -1,5 +1,6 @@
 import { OK } from '../../histories/op.ts';
 import type { Budget, Checker, Compared, Verdict } from '../checker.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { withWholeHistoryIndices } from '../renumbered.ts';
 import { type Intervals, intervalsOf } from './intervals.ts';
@@ -32,11 +33,9 @@ export interface LinearizableOptions<S = unknown> {
  * Registers, queues, stacks and sets whose values are written once are decided in about linear time; the rest
  * is searched, within the budget. For broken registers, `details.staleness` says how stale they were.
  */
-export function linearizable<S = unknown>({
-  model = 'register',
-  initial = null,
-  initialKeys,
-}: LinearizableOptions<S> = {}): Checker {
+export function linearizable<S = unknown>(options: LinearizableOptions<S> = {}): Checker {
+  requireKnownOptions('linearizable', options, { model: 0, initial: 0, initialKeys: 0 });
+  const { model = 'register', initial = null, initialKeys } = options;
   const chosen = typeof model === 'string' ? namedModel(model, initial, initialKeys) : model;
   const name = chosen?.name ?? 'register';
   return {

@@ -5,6 +5,7 @@ import { Findings } from '../findings.ts';
 import { formatTime, keySuffix, nameOp, narrateOp } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { checkFences, checkTokens } from './lock-tokens.ts';
 
@@ -41,6 +42,7 @@ export interface LockOptions {
  * a higher token.
  */
 export function lock(options: LockOptions = {}): Checker {
+  requireKnownOptions('lock', options, { fencing: 0, reentrant: 0 });
   const kind = options.fencing ? 'lock-fencing' : options.reentrant ? 'lock-reentrant' : 'lock';
   return {
     name: kind,

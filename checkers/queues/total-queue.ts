@@ -6,6 +6,7 @@ import { Findings } from '../findings.ts';
 import { describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { reportDuplicated, reportUnexpected } from './queue.ts';
 import { QUEUE_FUNCTIONS, type QueueElement, queueElements, taken } from './queue-elements.ts';
 
@@ -26,6 +27,7 @@ export interface TotalQueueOptions {
  * dequeued although their enqueue was indeterminate.
  */
 export function totalQueue(options: TotalQueueOptions = {}): Checker {
+  requireKnownOptions('totalQueue', options, { duplicates: 0 });
   const duplicates = options.duplicates ?? true;
   return {
     name: 'total-queue',

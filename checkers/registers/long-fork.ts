@@ -7,6 +7,7 @@ import { identity } from '../history/identity.ts';
 import { MalformedOp, malformed } from '../history/malformed.ts';
 import { edge, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { type InitialValues, isInitial } from '../transactions/input/initial-values.ts';
 
@@ -22,6 +23,7 @@ import { type InitialValues, isInitial } from '../transactions/input/initial-val
  * failed transaction wrote (*G1a*), or whose write began after the read completed (*future-read*).
  */
 export function longFork(initial: InitialValues = {}): Checker {
+  requireKnownOptions('longFork', initial, { initial: 0, initialKeys: 0 });
   return {
     name: 'long-fork',
     about: 'long forks: no two reads see two writes in opposite orders',

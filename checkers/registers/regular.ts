@@ -6,6 +6,7 @@ import { identity } from '../history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { observed, written } from '../history/overwritten.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
 import { isMismatchedCas, latestOtherValue, reportFalseMismatch } from './mismatches.ts';
@@ -22,6 +23,7 @@ import { isMismatchedCas, latestOtherValue, reportFalseMismatch } from './mismat
  * returned a value that cannot have been written. *false-mismatch*: a `cas` failed with a mismatch, but could read only `old`.
  */
 export function regular(initial: InitialValues = {}): Checker {
+  requireKnownOptions('regular', initial, { initial: 0, initialKeys: 0 });
   return {
     name: 'regular',
     about: 'regular registers: each read returns the last complete write or one that overlaps or follows it',

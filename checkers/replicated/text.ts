@@ -3,6 +3,7 @@ import { displayedValue, formatValue, nameOp } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { groupBy } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { includes } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { judgeOrder, type ListLevel } from './list-order.ts';
@@ -19,7 +20,9 @@ import { survivors } from './replica-states.ts';
  * out of range (*misplaced*). All states, including those after inserts, must agree on an order
  * (*list-order*).
  */
-export function replicatedText({ level = 'strong' }: { readonly level?: ListLevel } = {}): Checker {
+export function replicatedText(options: { readonly level?: ListLevel } = {}): Checker {
+  requireKnownOptions('replicatedText', options, { level: 0 });
+  const { level = 'strong' } = options;
   return replicatedType(
     `${level}-list`,
     level === 'strong'

@@ -7,6 +7,7 @@ import { writesByKey } from '../causal/writes-by-key.ts';
 import type { Budget, Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { joined, phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { type ModelName, namedModel } from '../linearizable/models/named.ts';
 import { type OwnModel, withModelDefaults } from '../linearizable/user-model.ts';
 import { withVacuousModel } from '../linearizable/vacuous-model.ts';
@@ -29,10 +30,9 @@ export interface SequentialOptions<S = unknown> extends InitialValues {
  * histories, and a bounded search decides the rest. If the budget runs out, the verdict is unknown. A
  * violation comes with a minimal counterexample.
  */
-export function sequential<S = unknown>({
-  model = 'register',
-  ...values
-}: SequentialOptions<S> = {}): Checker {
+export function sequential<S = unknown>(options: SequentialOptions<S> = {}): Checker {
+  requireKnownOptions('sequential', options, { initial: 0, initialKeys: 0, model: 0 });
+  const { model = 'register', ...values } = options;
   const chosen =
     typeof model === 'string' ? namedModel(model, values.initial ?? null, values.initialKeys) : model;
   if (chosen !== undefined) return sequentialObjects(chosen, typeof model !== 'string');

@@ -7,6 +7,7 @@ import { finalReadsOf, healingOf, markedFinalReads } from '../history/final-read
 import { identity } from '../history/identity.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { quantiles } from '../structures/quantiles.ts';
 import { divergenceOf } from './diverged-reads.ts';
 import { type LagReporter, lagReporter } from './lagging-replicas.ts';
@@ -42,6 +43,7 @@ export interface SetFullOptions {
  * Elements with a `remove` may be missing at any time, so they are not tracked.
  */
 export function setFull(options: SetFullOptions = {}): Checker {
+  requireKnownOptions('setFull', options, { linearizable: 0, lastCallDecides: 0 });
   const { linearizable = false, lastCallDecides = false } = options;
   return {
     name: 'set-full',

@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Anomaly, Checker, CheckOptions, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { type AnomalyKind, REFUTES, readsProveCommits, refutedBy } from '../transactions/anomalies.ts';
 import { checkLists } from '../transactions/list-append.ts';
@@ -54,6 +55,7 @@ const WHY_PHANTOM =
  * It reports the anomalies of `listAppend`, *lost-append*, *lost-commit*, and anomalies of predicate reads such as *G2* and *PMP*.
  */
 export function sqlTransactions(options: SqlTransactionsOptions = {}): Checker {
+  requireKnownOptions('sqlTransactions', options, { model: 0 });
   const model = options.model ?? 'strict-serializable';
   return {
     name: 'sql',

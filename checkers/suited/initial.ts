@@ -86,7 +86,7 @@ export const WITH_INITIAL = {
   set: forCollections(set),
   'set-full': forCollections(() => setFull({ lastCallDecides: true })),
   'set-full-linearizable': forCollections(() => setFull({ linearizable: true })),
-  'list-append': forCollections(listAppend),
+  'list-append': forCollections(({ model }) => listAppend({ model })),
   counter: counterWithInitial(counter),
   'pn-counter': counterWithInitial((options) => pnCounter(ZERO_DEADLINE, options)),
 } as const satisfies Readonly<Record<string, WithInitial>>;

@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { SessionGuarantee } from '../causal/guarantee-violations.ts';
 import type { Budget, Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { analyse } from './analysis.ts';
 import { readsProveCommits } from './anomalies.ts';
@@ -30,6 +31,7 @@ export interface ListAppendOptions {
  * 2020). The longest read of a list gives the order of its versions.
  */
 export function listAppend(options: ListAppendOptions = {}): Checker {
+  requireKnownOptions('listAppend', options, { model: 0 });
   const model = options.model ?? 'strict-serializable';
   return {
     name: 'list-append',

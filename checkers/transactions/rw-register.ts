@@ -2,6 +2,7 @@ import type { SessionGuarantee } from '../causal/guarantee-violations.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { formatValue } from '../history/describe.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { analyse } from './analysis.ts';
 import { readsProveCommits } from './anomalies.ts';
@@ -32,6 +33,13 @@ export interface RwRegisterOptions extends KeyAssumptions, InitialValues {
  * forbids.
  */
 export function rwRegister(options: RwRegisterOptions = {}): Checker {
+  requireKnownOptions('rwRegister', options, {
+    linearizableKeys: 0,
+    sequentialKeys: 0,
+    initial: 0,
+    initialKeys: 0,
+    model: 0,
+  });
   const model = options.model ?? 'strict-serializable';
   return {
     name: 'rw-register',

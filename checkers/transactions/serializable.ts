@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker } from '../checker.ts';
 import { withInitialElements } from '../collections/initial-elements.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import type { InitialValues } from './input/initial-values.ts';
 import { listAppend } from './list-append.ts';
 import type { ConsistencyModel } from './models.ts';
@@ -14,7 +15,8 @@ export interface SerializableOptions extends InitialValues {
 
 /** Checks transactions with `listAppend` or `rwRegister`, depending on the first write in the history. */
 export function serializable(options: SerializableOptions = {}): Checker {
-  const checkers = { append: listAppend(options), w: rwRegister(options) };
+  requireKnownOptions('serializable', options, { initial: 0, initialKeys: 0, model: 0 });
+  const checkers = { append: listAppend({ model: options.model }), w: rwRegister(options) };
   return {
     name: 'serializable',
     about: `transactions over lists or registers, against ${options.model ?? 'strict-serializable'}`,

@@ -1,3 +1,4 @@
+import { requireKnownOptions } from '../../checkers/known-options.ts';
 import type { Op } from '../../histories/op.ts';
 import { UsageError } from '../../src/core/errors/usage-error.ts';
 import type { FaultKind } from '../../src/core/faults/fault.ts';
@@ -49,6 +50,10 @@ export interface EpisodicDefinition<P extends Parameters & typeof PACE> {
 export function episodic<const P extends Parameters & typeof PACE>(
   definition: EpisodicDefinition<P>,
 ): EpisodicNemesis {
+  // biome-ignore format: a table
+  requireKnownOptions('episodic', definition, {
+    name: 0, about: 0, parameters: 0, scope: 0, permits: 0, uses: 0, shapes: 0, liars: 0, ignoresBursts: 0, episodes: 0,
+  });
   const { name, about, parameters, liars, shapes, ignoresBursts } = definition;
   // The values come from `readParameters` with this declaration, which the registry's types cannot express.
   const typed = (values: unknown) => values as ParameterValues<P> & ParameterValues<typeof PACE>;
