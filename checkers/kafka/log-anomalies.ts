@@ -3,7 +3,7 @@ import type { Findings } from '../findings.ts';
 import { formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { listed, phrase } from '../history/phrase.ts';
-import type { LogOperation, Message, Partition } from './partitions.ts';
+import { type LogOperation, type Message, type Partition, pollBeyond } from './partitions.ts';
 import { nameOf } from './wording.ts';
 
 /** *inconsistent-offsets*: one offset holds two values. */
@@ -55,14 +55,14 @@ export function reportDuplicates(
 
 /** *lost-write*: an acknowledged message was never polled, although a later one was. */
 export function reportLostWrites(history: History, findings: Findings, partition: Partition): void {
-  const { name, sends, polled, highest } = partition;
-  if (highest === undefined) return;
+  const { name, sends, polled } = partition;
   for (const [id, messages] of sends) {
     if (polled.has(id)) continue;
     const lost = messages.find(
-      ({ op, offset }) => op.outcome === 'ok' && offset !== undefined && offset < highest.offset!,
+      ({ op, offset }) => op.outcome === 'ok' && offset !== undefined && pollBeyond(partition, offset),
     );
     if (lost === undefined) continue;
+    const highest = pollBeyond(partition, lost.offset!)!;
     const explain = () =>
       phrase`${nameOf(history, lost.op)} put message ${formatValue(lost.value)} at offset ${lost.offset} of log ${name}, and was acknowledged.
       No consumer ever received that message, although ${nameOf(history, highest.op)} reached offset ${highest.offset}.`;

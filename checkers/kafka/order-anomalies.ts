@@ -129,12 +129,24 @@ function describeSecond(history: History, before: Message, after: Message): Word
  * Checks that a process's sends to a log get increasing offsets (*nonmonotonic-send*). The prefix `int-`
  * means that both sends are in one operation. Gaps are allowed.
  */
-export function reportSendOrder({ history, findings }: Context, operations: readonly LogOperation[]): void {
+export function reportSendOrder(
+  { history, findings, partitions }: Context,
+  operations: readonly LogOperation[],
+): void {
+  /** A send without an acknowledged offset has that of its poll, if no other send has its value. */
+  const located = (message: Message): Message => {
+    if (message.offset !== undefined) return message;
+    const { sends, polled } = partitions.get(message.partition)!;
+    const id = identity(message.value);
+    return sends.get(id)!.length === 1 ? { ...message, offset: polled.get(id)?.offset } : message;
+  };
   for (const own of groupBy(operations, ({ op }) => op.process).values()) {
-    const last = new Map<string, Message>();
+    const acknowledged = new Map<string, Message>();
     for (const { op, sends } of own) {
-      if (op.outcome !== 'ok' || op.f === 'abort') continue;
-      for (const message of sends) {
+      if (op.outcome === 'fail' || op.f === 'abort') continue;
+      // An indeterminate operation may take effect late, so only the order within it is known.
+      const last = op.outcome === 'ok' ? acknowledged : new Map<string, Message>();
+      for (const message of op.f === 'txn' && op.outcome !== 'ok' ? sends.map(located) : sends) {
         if (message.offset === undefined) continue;
         const before = last.get(message.partition);
         last.set(message.partition, message);

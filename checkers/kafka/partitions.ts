@@ -1,4 +1,5 @@
 import type { History } from '../../histories/history.ts';
+import { firstIndex } from '../../src/core/binary-search.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
@@ -35,14 +36,20 @@ export interface Partition {
   readonly lastPolled: Map<unknown, Message>;
   /** Acknowledged sends and polls at each offset: one message for each value. */
   readonly log: Map<number, Message[]>;
-  /** The poll of the highest offset. Some client must have polled the log from its beginning up to there. */
-  highest: Message | undefined;
+  /** The parts of the log that consumers have read, ascending and disjoint. Only a poll that names its offset leaves a part out. */
+  ranges: PolledRange[];
   /**
    * The offsets that hold a message, ascending, and each offset's index in that list. Gaps between offsets
    * are allowed.
    */
   offsets: readonly number[];
   readonly rank: Map<number, number>;
+}
+
+/** Consumers have read a log from the offset `from` up to the poll `last`. */
+export interface PolledRange {
+  readonly from: number;
+  last: Message;
 }
 
 export interface Logs {
@@ -60,14 +67,17 @@ const WITHOUT_STEPS = ['assign', 'subscribe', 'commit'];
  * key, [offset, value]]`, and `["poll"]` completes as `["poll", { key: [[offset, value], ...] }]`. The value of
  * `assign` and `subscribe` is a list of keys. `abort` is like `txn`, but its sends always fail.
  *
- * With `consumerGroup`, a member's poll does not count as the `highest`, because an operation without a result may have
+ * With `consumerGroup`, a member's poll does not extend the `ranges`, because an operation without a result may have
  * consumed the messages before it.
  */
 export function readLogs(history: History, consumerGroup: boolean): Logs {
   const partitions = new Map<string, Partition>();
   const operations: LogOperation[] = [];
   const memberships = new Map<Operation['process'], Operation>();
+  /** The offset that each process last named, by log. */
+  const seeks = new Map<Operation['process'], Map<string, number>>();
   for (const op of operationsOf(history)) {
+    if (op.f === 'assign' || op.f === 'subscribe') seeks.delete(op.process);
     // Even an indeterminate `subscribe` may have taken effect.
     if (op.f === 'subscribe' && op.outcome !== 'fail' && !memberships.has(op.process))
       memberships.set(op.process, op);
@@ -80,10 +90,22 @@ export function readLogs(history: History, consumerGroup: boolean): Logs {
     operations.push(operation);
     for (const message of operation.sends) noteSend(partitionOf(partitions, message.partition), message);
     if (op.outcome !== 'ok') continue;
-    for (const message of operation.polls.flat())
-      notePoll(partitionOf(partitions, message.partition), message, !consumerGroup || !membership);
+    const starts = seeks.getOrInsert(op.process, new Map());
+    for (const [log, offset] of operation.starts) starts.set(log, offset);
+    for (const message of operation.polls.flat()) {
+      const partition = partitionOf(partitions, message.partition);
+      notePoll(partition, message);
+      if (!consumerGroup || !membership)
+        partition.ranges.push({
+          from: Math.min(starts.get(partition.name) ?? 0, message.offset!),
+          last: message,
+        });
+    }
   }
-  for (const partition of partitions.values()) rankOffsets(partition);
+  for (const partition of partitions.values()) {
+    rankOffsets(partition);
+    mergeRanges(partition);
+  }
   return { operations, partitions };
 }
 
@@ -138,7 +160,7 @@ function partitionOf(partitions: Map<string, Partition>, name: string): Partitio
       polled: new Map(),
       lastPolled: new Map(),
       log: new Map(),
-      highest: undefined,
+      ranges: [],
       offsets: [],
       rank: new Map(),
     };
@@ -159,12 +181,27 @@ function noteSend(partition: Partition, message: Message): void {
   if (message.op.outcome === 'ok') noteOffset(partition, message);
 }
 
-function notePoll(partition: Partition, message: Message, mayBeHighest: boolean): void {
+function notePoll(partition: Partition, message: Message): void {
   const id = identity(message.value);
   if (!partition.polled.has(id)) partition.polled.set(id, message);
   partition.lastPolled.set(id, message);
-  if (mayBeHighest && message.offset! > (partition.highest?.offset ?? -1)) partition.highest = message;
   noteOffset(partition, message);
+}
+
+function mergeRanges(partition: Partition): void {
+  const merged: PolledRange[] = [];
+  for (const range of partition.ranges.sort((a, b) => a.from - b.from)) {
+    const previous = merged.at(-1);
+    if (previous === undefined || range.from > previous.last.offset! + 1) merged.push(range);
+    else if (range.last.offset! > previous.last.offset!) previous.last = range.last;
+  }
+  partition.ranges = merged;
+}
+
+/** The poll that shows that consumers have read the log from `offset` on, if there is one. */
+export function pollBeyond({ ranges }: Partition, offset: number): Message | undefined {
+  const range = ranges[firstIndex(0, ranges.length, (i) => offset < ranges[i]!.last.offset!)];
+  return range !== undefined && range.from <= offset ? range.last : undefined;
 }
 
 function noteOffset({ log }: Partition, message: Message): void {

@@ -2,7 +2,7 @@ import { formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { phrase } from '../history/phrase.ts';
 import type { Context } from './order-anomalies.ts';
-import type { LogOperation, Message, Partition } from './partitions.ts';
+import { type LogOperation, type Message, type Partition, pollBeyond } from './partitions.ts';
 import { nameOf } from './wording.ts';
 
 /**
@@ -32,13 +32,15 @@ export function reportTornTransactions(
       if (pollOf(lost) !== undefined || (op.outcome === 'ok' && offset !== undefined)) continue;
       if (op.outcome !== 'ok') unseen++;
       const partition = partitions.get(lost.partition)!;
-      if (!isPassedOver(lost, nextOffsets.get(lost.partition), proof, partition)) continue;
-      const { name, highest } = partition;
+      const highest = pollBeyond(partition, lost.offset ?? 0);
+      if (!highest || !isPassedOver(lost, nextOffsets.get(lost.partition), proof, highest, partition))
+        continue;
+      const { name } = partition;
       const explain = () =>
         phrase`${nameOf(history, op)} has committed, because ${nameOf(history, proof.op)} received its message ${formatValue(proof.value)}
           from log ${proof.partition}. But no consumer ever received its message ${formatValue(lost.value)} from log ${name}, although
-          ${nameOf(history, highest!.op)} reached the later offset ${highest!.offset}.`;
-      findings.add('lost-write', [op.event, proof.op.event, highest!.op.event], explain, name);
+          ${nameOf(history, highest.op)} reached the later offset ${highest.offset}.`;
+      findings.add('lost-write', [op.event, proof.op.event, highest.op.event], explain, name);
     }
   }
   return unseen;
@@ -52,10 +54,10 @@ function isPassedOver(
   { offset }: Message,
   nextOffset: number | undefined,
   proof: Message,
-  { highest, sends }: Partition,
+  highest: Message,
+  { sends }: Partition,
 ): boolean {
-  if (highest === undefined) return false;
-  if (offset !== undefined) return offset < highest.offset!;
+  if (offset !== undefined) return true;
   if (nextOffset !== undefined && nextOffset <= highest.offset!) return true;
   return sends.get(identity(highest.value))?.every(({ op }) => op.begin > proof.op.end) ?? false;
 }

@@ -7,7 +7,7 @@ import { describeOp, formatTime, formatValue } from '../history/describe.ts';
 import { healingOf } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { phrase } from '../history/phrase.ts';
-import type { Partition } from './partitions.ts';
+import { type Partition, pollBeyond } from './partitions.ts';
 import { nameOf } from './wording.ts';
 
 /** A successful poll that returned no message. `offsets` says where it began in each log. */
@@ -30,11 +30,12 @@ export function reportUndelivered(
   const { reason, clockSkew } = new OutageExcuses().read(history);
   const polls = emptyPollsAfter(history, healedAt + MAX_OUTAGE + clockSkew);
   if (polls.length === 0 || reason !== undefined) return;
-  for (const { name, log, polled, lastPolled, highest } of partitions)
+  for (const partition of partitions) {
+    const { name, log, polled, lastPolled } = partition;
     for (const known of [...log.values()].flat()) {
       const id = identity(known.value);
-      // A message that was never polled, and is below the highest polled offset, has been reported already.
-      if (!polled.has(id) && known.offset! < (highest?.offset ?? 0)) continue;
+      // A message that was never polled, although a consumer read past it, has been reported already.
+      if (!polled.has(id) && pollBeyond(partition, known.offset!)) continue;
       const knownAt = history.time[(lastPolled.get(id) ?? known).op.event]!;
       const poll = polls.findLast(
         ({ invocation, offsets }) =>
@@ -47,6 +48,7 @@ export function reportUndelivered(
         ${describeOp(history, end)} returned nothing, ${formatTime(history.time[end]! - healedAt)} after the last fault had ended.`;
       findings.add('lost-write', [known.op.event, end], explain, name);
     }
+  }
 }
 
 function emptyPollsAfter(history: History, time: number): EmptyPoll[] {

@@ -49,6 +49,22 @@ test('a message precedes the later messages of its transaction in the same log',
   expect(verdict).toMatchObject({ valid: true, counts: { unseen: 1 }, vacuous: [expect.any(String)] });
 });
 
+test('a message is not lost if the only consumer seeks past it', () => {
+  const both = txn(1, ['send', 'a', [1, 1]], ['send', 'a', [2, 2]]);
+  for (const sent of [both, unknown(both)]) {
+    const before = [send(0, 'a', 0, 3), sent, from(0, poll(2, 'a', [0, 3]))];
+    expect(blame([...before, from(2, poll(2, 'a', [2, 2]))])).toEqual([]);
+    expect(blame([...before, from(1, poll(2, 'a', [2, 2]))])).toContain('lost-write: 1 txn, 2 poll');
+  }
+  expect(blame([...SENDS, from(1, poll(2, 'a', [2, 12]))])).toContain('lost-write: 0 send, 2 poll');
+});
+
+test('the messages of an indeterminate transaction keep their order', () => {
+  const both = unknown(txn(0, ['send', 'a', [0, 1]], ['send', 'a', [1, 2]]));
+  expect(blame([both, poll(2, 'a', [0, 1], [1, 2])])).toEqual([]);
+  expect(blame([both, poll(2, 'a', [0, 2], [1, 1])])).toEqual(['int-nonmonotonic-send: 0 txn']);
+});
+
 test('an indeterminate poll does not show that a message is in its log', () => {
   const perhaps = txn(1, ['poll', { a: [[0, 10]] }]);
   expect(blameWithResults([...SENDS, perhaps, poll(2, 'a', [1, 11], [2, 12])])).toEqual([
