@@ -35,11 +35,11 @@ export class BlindSpotJudge {
     const verdicts = [...withAcceptedSpots(file.verdicts, accept)];
     this.spots.add(evidenceOf(verdicts), null);
     if (file.judged.valid !== true) return file;
-    // A stored run was already judged with the settings of its test.
-    const isJudged = file.strictness !== undefined && !strict;
-    const rejections = isJudged ? [] : rejectingVerdicts(blindSpotsOf(verdicts), { strict, accept });
+    // A stored run keeps its verdict: other runs of its test may have verified what it did not.
+    if (file.isStoredRun && !strict) return file;
+    const rejections = [...rejectingVerdicts(blindSpotsOf(verdicts), { strict, accept })];
     if (isLast && rejections.length === 0)
-      rejections.push(...unverifiedVerdicts(this.spots.lasting, file.strictness ?? { accept }));
+      rejections.push(...unverifiedVerdicts(this.spots.lasting, { accept }));
     verdicts.push(...rejections);
     const { findings, crashes, output, injected } = file.judged;
     return {

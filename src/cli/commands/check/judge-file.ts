@@ -1,7 +1,6 @@
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { memoryAdvice } from '../../../core/runtime/memory-advice.ts';
-import type { Strictness } from '../../../core/spec/blind-spots.ts';
 import { type Finding, type Judged, summarizeFindings } from '../../../report/record/judged.ts';
 import { runInThread, type ThreadResult, withoutVerdict } from '../../../run/pool/run-in-thread.ts';
 import type { CheckMessage, CheckTask } from './check-task.ts';
@@ -19,8 +18,7 @@ export type JudgedFile =
       readonly takenFor: string | undefined;
       readonly verdicts: readonly Verdict[];
       readonly judged: Judged;
-      /** The settings of its test, if it is a stored run. */
-      readonly strictness?: Strictness;
+      readonly isStoredRun?: true;
     };
 
 /**
