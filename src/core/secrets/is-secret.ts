@@ -26,13 +26,13 @@ const ADDRESS = /^[a-z][\w+.:-]*:\/\//i;
 /** Values that contain a credential among other text. */
 const CARRIES_CREDENTIAL = [
   // The login of a URL, of Go's MySQL driver, and of Oracle's.
-  /:\/\/[^/\s]*@|\w:[^\s@]+@(?!sha\d+:)[\w(/[]|^jdbc:\S+\/\S+@/,
+  /:\/\/[^/\s]*@|(^|[\s=])(?!npm:)[\w.-]+:[^\s@]+@(?!sha\d+:)[\w(/[]|^jdbc:\S+\/\S+@/,
   // An entry of a connection string, of JSON or of YAML.
   /(password|passwd|pwd|token|secret)("?=|\\?["']\s*:|: )/i,
   /[?&]\w*(key|sig|signature|code|auth|pass)=/i,
   // Flags, and the directives of Redis.
   /(^|\s)(--?[\w.-]*(password|passwd|[-.]pass|secret|token|api-?key)|(--)?(requirepass|masterauth))[ =]+[^\s-]/i,
-  /(^|\s)(--user|-u)[ =]?[a-z]\w*:\S|(^|\s)-p(?![\d:.]+(\s|$)|[a-z-]+(\s|$))\S/,
+  /(^|\s)(--user|-u)([ =]?[a-z]\w*:\S|.*\s-p(?![\d:.]+(\s|$)|[a-z][\w.-]*=)\S)/,
   /^(basic|bearer) \S{8,}$|PRIVATE KEY/i,
 ];
 
