@@ -57,7 +57,8 @@ export function withMachine<T>(
       {
         path: options.root ? machine.files.realTarget(path) : path,
         user,
-        args: [path, ...args],
+        // The real path differs between runs, and libc leaves parts of the first argument on the stack.
+        args: [path.startsWith(folder) ? machine.files.seen(path) : path, ...args],
         env: { PATH: '/usr/bin:/bin', HOME: '/node' },
         folder: options.root ? machine.files.real('/') : join(folder, 'node'),
       },
