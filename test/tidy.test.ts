@@ -29,7 +29,14 @@ const BINARY_SEARCH = 'src/core/binary-search.ts';
 /** Stricter rules than the layers: these directories import nothing but themselves and what is listed. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   histories: [],
-  checkers: ['histories', 'src/core/faults', 'src/core/protocols/call.ts', 'src/core/protocols/contents.ts'],
+  checkers: [
+    'histories',
+    'src/core/faults',
+    'src/core/protocols/call.ts',
+    'src/core/protocols/contents.ts',
+    'src/core/errors/usage-error.ts',
+    'src/core/text/did-you-mean.ts',
+  ],
   nemeses: ['histories', 'checkers', ...BASICS, 'src/core/generator'],
   workloads: ['histories', 'checkers', ...BASICS, 'src/core/generator'],
   'src/core/faults': [],

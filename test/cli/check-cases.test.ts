@@ -93,7 +93,8 @@ test.each<[string, Call]>([
 });
 
 test('a marker that was enqueued is an element', async () => {
-  expect((await checked(lines([0, 'enqueue', 'empty'], [0, 'dequeue', null, 'empty']))).code).toBe(0);
+  const history = lines([0, 'enqueue', 'empty'], [0, 'dequeue', null, 'empty']);
+  expect((await checked(history, '--accept', 'nothing-checked=a tiny history')).code).toBe(0);
 });
 
 describe('initial values', () => {

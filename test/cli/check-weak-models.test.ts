@@ -51,7 +51,7 @@ test.each([
     [0, 'write', '1'],
     [0, 'read', 'nil', last],
   ];
-  const flags = ['--checker', checker, '--initial', '0'];
+  const flags = ['--checker', checker, '--initial', '0', '--accept', 'nothing-checked=a tiny history'];
   expect(await checked(history('1'), ...flags)).toEqual([0]);
   expect((await checked(history('0'), ...flags))[0]).toBe(1);
 });

@@ -123,6 +123,8 @@ test('a history is read from standard input, and from a pipe', async () => {
   expect(JSON.parse(stdout)).toMatchObject({ file: '/dev/stdin', valid: false });
 });
 
+const TINY = ['--accept', 'nothing-checked=a tiny history'];
+
 test('whether values are tuples is as the user says', async () => {
   const lines = [
     '{"process":0,"type":"invoke","f":"write","value":["k",1]}',
@@ -130,7 +132,7 @@ test('whether values are tuples is as the user says', async () => {
     '{"process":0,"type":"invoke","f":"read","value":["j",null]}',
     '{"process":0,"type":"ok","f":"read","value":["j",null]}',
   ];
-  expect((await checked('tuples.jsonl', lines)).code).toBe(0);
+  expect((await checked('tuples.jsonl', lines, ...TINY)).code).toBe(0);
   expect((await checked('tuples.jsonl', lines, '--tuples', 'no')).code).toBe(1);
 });
 
@@ -141,7 +143,7 @@ test('a value that nobody wrote, and a lock with two holders, come with the flag
   const write = [event(0, 'invoke', 'write', 3), event(0, 'ok', 'write', 3)];
   const early = await checked('zero.jsonl', [...read, ...write]);
   expect(early.out).toContain("declare it: --initial '0'");
-  expect((await checked('zero.jsonl', [...read, ...write], '--initial', '0')).code).toBe(0);
+  expect((await checked('zero.jsonl', [...read, ...write], '--initial', '0', ...TINY)).code).toBe(0);
   expect((await checked('zero.jsonl', [...write, ...read])).out).not.toContain('--initial');
   const holders = [0, 1].flatMap((p) => [
     event(p, 'invoke', 'acquire', null),
@@ -161,7 +163,7 @@ test('a checker that would see reads alone is refused', async () => {
   expect(err).toContain(
     'set-full compares reads with add, broadcast, but the history has no such operation; its functions are write, read',
   );
-  expect((await checked('reads.jsonl', lines, '--checker', 'causal-reverse')).code).toBe(0);
+  expect((await checked('reads.jsonl', lines, '--checker', 'causal-reverse', ...TINY)).code).toBe(0);
 });
 
 test('the names of checkers may be written in capitals, as PRAM usually is', async () => {
@@ -169,8 +171,8 @@ test('the names of checkers may be written in capitals, as PRAM usually is', asy
     JSON.stringify({ process: 0, type, f: 'write', value: 1, key: 'x' }),
   );
   const [upper, lower] = [
-    await checked('w.jsonl', lines, '--checker', 'PRAM'),
-    await checked('w.jsonl', lines, '--checker', 'pram'),
+    await checked('w.jsonl', lines, '--checker', 'PRAM', ...TINY),
+    await checked('w.jsonl', lines, '--checker', 'pram', ...TINY),
   ];
   expect(upper).toEqual({ ...lower, code: 0 });
   const resolved = resolveSpec({ system: 'abd', checkers: ['PRAM'], seed: 1 }, registry);

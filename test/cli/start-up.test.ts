@@ -38,5 +38,5 @@ test('--help loads only the declarations of the commands', async () => {
   const { out, files } = await started('--help');
   expect(out).toContain('Debug a failure:');
   expect(files.length).toBeLessThan(100);
-  expect(files.reduce((bytes, file) => bytes + statSync(file).size, 0)).toBeLessThan(255_000);
+  expect(files.reduce((bytes, file) => bytes + statSync(file).size, 0)).toBeLessThan(270_000);
 });

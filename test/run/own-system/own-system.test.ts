@@ -158,7 +158,7 @@ interface Gone {
 }
 export function fail(gone?: Gone): string { return gone!.a; }
 `;
-  const program = `system.fail = fail;`;
+  const program = `system._fail = fail;`;
   const files = ['commonjs/a.ts', 'commonjs/a.mts', 'commonjs/a.cts', 'module/a.ts', 'module/a.mts'];
   const folder = folderWith('places', {
     ...Object.fromEntries(files.map((file) => [file, source + program])),
@@ -169,7 +169,7 @@ export function fail(gone?: Gone): string { return gone!.a; }
     folder,
     `const thrown = [];
 for (const file of ${JSON.stringify(files)}) {
-  const { fail } = await load(file);
+  const { _fail: fail } = await load(file);
   try { fail(); } catch (error) { thrown.push(thrownBy(error)); }
 }
 tell(thrown);`,

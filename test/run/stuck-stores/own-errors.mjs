@@ -26,6 +26,6 @@ export const system = {
       return { type: 'ok' };
     }
     const newClient = () => ({ async open() {}, invoke, async close() {} });
-    return { ...store.deploy({ parameters: { way: 'everything' } }), newClient };
+    return { ...store.deploy({ parameters: { way: 'everything hangs' } }), newClient };
   },
 };
