@@ -1,13 +1,17 @@
 import type { Op, Rejection } from './op.ts';
 
 /**
+ * Error codes that mean that the register did not hold the expected value. `precondition-failed` is
+ * Maelstrom's.
+ */
+export const MISMATCH = ['mismatch', 'cas-mismatch', 'precondition-failed'];
+
+/**
  * The errors that the contracts of the built-in workloads define. Histories of other tools use them without a declaration.
  * A client's own error names do not belong here: the client declares their meaning with `rejection`.
  */
 export const STANDARD_ERRORS: ReadonlyMap<string, Rejection> = new Map([
-  ['mismatch', 'condition'],
-  ['cas-mismatch', 'condition'],
-  ['precondition-failed', 'condition'],
+  ...MISMATCH.map((error) => [error, 'condition'] as const),
   ['insufficient', 'condition'],
   ['empty', 'condition'],
   ['held', 'contention'],

@@ -1,11 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { mostlyFailed } from '../../checkers/any-run/mostly-failed.ts';
-import { MISMATCH } from '../../checkers/linearizable/register/encode.ts';
 import { historyOf } from '../../histories/builder.ts';
 import { encodeEvent } from '../../histories/encode.ts';
 import { readHistory } from '../../histories/read.ts';
-import { type Completed, rejectionOf, STANDARD_ERRORS } from '../../histories/rejections.ts';
+import { type Completed, MISMATCH, rejectionOf, STANDARD_ERRORS } from '../../histories/rejections.ts';
 import { outcomeOf } from '../../src/core/controller/outcome.ts';
 import type { Completion } from '../../src/core/world/client.ts';
 import { CONTRACTS } from '../../workloads/operations/contracts.ts';

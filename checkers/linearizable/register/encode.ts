@@ -1,5 +1,6 @@
 import type { History } from '../../../histories/history.ts';
 import { FAIL, type Key, OK } from '../../../histories/op.ts';
+import { MISMATCH } from '../../../histories/rejections.ts';
 import { MalformedOp, malformed } from '../../history/malformed.ts';
 import { Interner } from '../intern.ts';
 import { type Intervals, NEVER, type ObjectRange } from '../intervals.ts';
@@ -81,12 +82,6 @@ export class Registers {
     };
   }
 }
-
-/**
- * Error codes that mean that the register did not hold the expected value. `precondition-failed` is
- * Maelstrom's.
- */
-export const MISMATCH = ['mismatch', 'cas-mismatch', 'precondition-failed'];
 
 /**
  * Whether a compare-and-set's error shows that the register held another value. In Jepsen's histories, `fail`

@@ -1,4 +1,4 @@
-import { MISMATCH } from '../../../checkers/linearizable/register/encode.ts';
+import { MISMATCH } from '../../../histories/rejections.ts';
 import { ACROSS_NODES } from '../../../workloads/guarantees/checkers-for.ts';
 import { CONTRACTS } from '../../../workloads/operations/contracts.ts';
 import type { Operation } from '../../../workloads/operations/operation.ts';
