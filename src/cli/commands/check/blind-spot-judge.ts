@@ -35,8 +35,6 @@ export class BlindSpotJudge {
     const verdicts = [...withAcceptedSpots(file.verdicts, accept)];
     this.spots.add(evidenceOf(verdicts), null);
     if (file.judged.valid !== true) return file;
-    // A stored run keeps its verdict: other runs of its test may have verified what it did not.
-    if (file.isStoredRun && !strict) return file;
     const rejections = [...rejectingVerdicts(blindSpotsOf(verdicts), { strict, accept })];
     if (isLast && rejections.length === 0)
       rejections.push(...unverifiedVerdicts(this.spots.lasting, { accept }));

@@ -54,7 +54,8 @@ async function checkFile(
     run === undefined
       ? await judgeFile(task)
       : await (await import('./judge-stored-run.ts')).judgeStoredRun(run, task.budget);
-  const judged = withRejections(lenient);
+  // A stored run keeps its verdict: other runs of its test may have verified what it did not.
+  const judged = run === undefined || flags.strict ? withRejections(lenient) : lenient;
   if (judged.state === 'unread') {
     if (flags.json) terminal.out(jsonOutput({ file, valid: 'unknown', verdicts: [], reason: judged.reason }));
     else terminal.err(terminal.paintErr.yellow(`? unknown: ${judged.reason}`));

@@ -18,7 +18,6 @@ export type JudgedFile =
       readonly takenFor: string | undefined;
       readonly verdicts: readonly Verdict[];
       readonly judged: Judged;
-      readonly isStoredRun?: true;
     };
 
 /**

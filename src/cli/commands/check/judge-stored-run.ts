@@ -58,7 +58,7 @@ export async function judgeStoredRun(folder: string, budget: Budget): Promise<Ju
   const cluster = isIntact ? run.verdicts.find((verdict) => verdict.cluster)?.cluster : undefined;
   const withCluster = verdicts.map((verdict) => ({ ...verdict, cluster }));
   const judged = { ...summarizeVerdicts(withCluster, history), ...(run.output && { output: run.output }) };
-  return { state: 'judged', events: history.length, warnings, takenFor, verdicts, judged, isStoredRun: true };
+  return { state: 'judged', events: history.length, warnings, takenFor, verdicts, judged };
 }
 
 function recheckFunctionTest(spec: TestSpec, history: History, { record }: RecordedRun): Rechecked {
