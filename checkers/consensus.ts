@@ -9,7 +9,7 @@ import { healingOf, nodeOfOperation } from './history/final-reads.ts';
 import { identity } from './history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from './history/operations.ts';
 import { joined, type Phrase, phrase } from './history/phrase.ts';
-import { requireKnownOptions } from './known-options.ts';
+import { requireKnownOptions, requireDeadline } from './known-options.ts';
 import { PeriodicChecker } from './online.ts';
 
 /** Options of `consensus`. */
@@ -31,6 +31,7 @@ const FUNCTIONS = ['propose'];
  */
 export function consensus(options: ConsensusOptions = {}): Checker {
   requireKnownOptions('consensus', options, { termination: 0 });
+  requireDeadline('consensus', options.termination);
   const { termination } = options;
   return {
     name: 'consensus',

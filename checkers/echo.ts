@@ -1,3 +1,4 @@
+import { requireNoOptions } from './known-options.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../histories/history.ts';
 import type { Checker, Verdict } from './checker.ts';
@@ -11,7 +12,8 @@ import { phrase } from './history/phrase.ts';
  * completion value: the response). A different response is *altered*. Maelstrom records the whole message, `{
  * echo, type, ... }`.
  */
-export function echo(): Checker {
+export function echo(options?: never): Checker {
+  requireNoOptions('echo', options);
   return { name: 'echo', about: 'what is sent comes back unchanged', looksAt: ['echo'], check: checkEcho };
 }
 

@@ -1,3 +1,4 @@
+import { requireNoOptions } from './known-options.ts';
 import type { History } from '../histories/history.ts';
 import type { Checker, Verdict } from './checker.ts';
 import { Findings } from './findings.ts';
@@ -11,7 +12,8 @@ import { PeriodicChecker } from './online.ts';
  * Checks that generated ids are unique (Jepsen's `unique-ids`). Operations: `generate` (completion value: the
  * id). An id that was returned more than once is *duplicated*.
  */
-export function uniqueIds(): Checker {
+export function uniqueIds(options?: never): Checker {
+  requireNoOptions('uniqueIds', options);
   return {
     name: 'unique-ids',
     about: 'no id was given out twice',

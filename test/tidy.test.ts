@@ -36,6 +36,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/core/protocols/contents.ts',
     'src/core/errors/usage-error.ts',
     'src/core/text/did-you-mean.ts',
+    'src/core/text/unknown-option.ts',
   ],
   nemeses: ['histories', 'checkers', ...BASICS, 'src/core/generator'],
   workloads: ['histories', 'checkers', ...BASICS, 'src/core/generator'],

@@ -1,3 +1,4 @@
+import { requireKnownOptions } from '../known-options.ts';
 import { crashSignalOf, type ExcuseFields, fatalSignalOf } from '../../histories/excuses.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS, type Op } from '../../histories/op.ts';
@@ -58,7 +59,9 @@ export interface Ends {
  * first. Deliberate stops and excused exits are listed in the notes. A
  * crash on a feature that Momus does not support makes the verdict `unknown`.
  */
-export function crashes({ stop }: CrashesOptions = {}): Checker {
+export function crashes(options: CrashesOptions = {}): Checker {
+  requireKnownOptions('crashes', options, { stop: 0 });
+  const { stop } = options;
   return {
     name: 'crashes',
     about: 'finds uncaught exceptions, and servers that exited unexpectedly',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -29,7 +30,8 @@ const ERROR_CODE = /^[\w./-]+$/;
  * Groups the errors of client operations, most frequent first, with unclassified errors listed separately.
  * Always valid. `details.groups` is an array of `ErrorGroup`.
  */
-export function errors(): Checker {
+export function errors(options?: never): Checker {
+  requireNoOptions('errors', options);
   return {
     name: 'errors',
     about: 'groups the errors of client operations, and lists the unexpected ones; always valid',

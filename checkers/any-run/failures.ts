@@ -1,3 +1,4 @@
+import { requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import type { Anomaly, Checker, Verdict } from '../checker.ts';
@@ -37,7 +38,9 @@ export function lastOutput(history: History): Readonly<Record<string, readonly s
 }
 
 /** Reports a test function that threw as `failed`, with the message and location. */
-export function failures({ ofCheckers = true }: FailuresOptions = {}): Checker {
+export function failures(options: FailuresOptions = {}): Checker {
+  requireKnownOptions('failures', options, { ofCheckers: 0 });
+  const { ofCheckers = true } = options;
   return {
     name: 'failures',
     about: 'finds a function test that threw a failed assertion or another error',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { INFO, INVOKE, type Nanos, NEMESIS, OP_TYPES } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -55,7 +56,8 @@ export interface PhaseSummary {
  * Measures latency, throughput and availability. Always valid. An operation is counted at the time it began,
  * and as `info` if it never completed.
  */
-export function performance(): Checker {
+export function performance(options?: never): Checker {
+  requireNoOptions('performance', options);
   return {
     name: 'performance',
     about: 'latencies, rates, availability by second and by fault, and time to recover; always valid',

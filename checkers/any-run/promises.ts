@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, type Op } from '../../histories/op.ts';
 import { displayLines } from '../../histories/text/display-lines.ts';
@@ -50,7 +51,8 @@ const MAX_OPERATIONS = 8;
  * reported as an anomaly under its own name. `sometimes` never causes a violation; `reached` records whether
  * the event happened.
  */
-export function promises(): Checker {
+export function promises(options?: never): Checker {
+  requireNoOptions('promises', options);
   return {
     name: 'promises',
     about: 'finds violations of the invariants declared with always and eventually',

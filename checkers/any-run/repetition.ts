@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import { parseUnsupportedUse } from '../../histories/recorded-texts.ts';
@@ -26,7 +27,8 @@ const IO_URING = 'io_uring_setup';
  * Reports programs that may make a virtual-time run nondeterministic or unrealistic, as blind spots. Always
  * valid.
  */
-export function repetition(): Checker {
+export function repetition(options?: never): Checker {
+  requireNoOptions('repetition', options);
   return {
     name: 'repetition',
     about: 'lists programs that may make a run in virtual time nondeterministic, or unlike a real machine',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
@@ -15,7 +16,8 @@ interface Tally {
  * operations, a function never succeeded, or no successful read saw a value. Reads are `read` and the `r` of
  * `txn`.
  */
-export function stats(): Checker {
+export function stats(options?: never): Checker {
+  requireNoOptions('stats', options);
   return { name: 'stats', about: 'counts operations by function and outcome', covers: [], check: checkStats };
 }
 

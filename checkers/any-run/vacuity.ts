@@ -1,3 +1,4 @@
+import { requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { MEMBER_ABANDONED, MEMBER_REFUSED, MEMBER_UNANSWERED } from '../../histories/member-events.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
@@ -21,7 +22,9 @@ import { type Unverified, unverifiedWrites } from './unverified-writes.ts';
  * - Keys with acknowledged writes had no successful read after the last fault, so a loss would go unnoticed.
  * This applies only to histories with reads.
  */
-export function vacuity({ hasCheckers = true }: VacuityOptions = {}): Checker {
+export function vacuity(options: VacuityOptions = {}): Checker {
+  requireKnownOptions('vacuity', options, { hasCheckers: 0 });
+  const { hasCheckers = true } = options;
   return {
     name: 'vacuity',
     about: 'reports why a pass may mean little: no reads, no successes, ineffective faults; always valid',

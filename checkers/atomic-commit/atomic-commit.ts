@@ -10,7 +10,7 @@ import { identity } from '../history/identity.ts';
 import { entriesAbout, type LastLog } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
-import { requireKnownOptions } from '../known-options.ts';
+import { requireKnownOptions, requireDeadline } from '../known-options.ts';
 import { type Quantiles, quantiles } from '../structures/quantiles.ts';
 import {
   type Account,
@@ -49,6 +49,7 @@ export interface AtomicCommitOptions {
  */
 export function atomicCommit(options: AtomicCommitOptions = {}): Checker {
   requireKnownOptions('atomicCommit', options, { termination: 0 });
+  requireDeadline('atomicCommit', options.termination);
   return {
     name: 'atomic-commit',
     about: 'atomic commitment: all or none commit, and only what every participant voted for',

@@ -6,7 +6,7 @@ import type { AnomalyName } from '../glossary/anomalies.ts';
 import { keptStateOf } from '../history/log-consistency.ts';
 import { entriesAbout } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
-import { requireKnownOptions } from '../known-options.ts';
+import { requireKnownOptions, requireDeadline } from '../known-options.ts';
 import {
   checkCreation,
   checkDelivery,
@@ -50,6 +50,7 @@ export interface BroadcastOptions {
  */
 export function broadcast(options: BroadcastOptions = {}): Checker {
   requireKnownOptions('broadcast', options, { level: 0, deadline: 0 });
+  requireDeadline('broadcast', options.deadline);
   const level = options.level ?? 'reliable';
   return {
     name: `${level}-broadcast`,

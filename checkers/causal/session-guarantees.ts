@@ -1,3 +1,6 @@
+import { didYouMean } from '../../src/core/text/did-you-mean.ts';
+import { UsageError } from '../../src/core/errors/usage-error.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import type { Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { NO_FUTURE_READS } from '../glossary/guarantees.ts';
@@ -48,6 +51,8 @@ export function sessionGuarantees(
   guarantees: readonly SessionGuarantee[] = SESSION_GUARANTEES,
   initial: InitialValues = {},
 ): Checker {
+  requireGuarantees(guarantees);
+  requireKnownOptions('sessionGuarantees', initial, { initial: 0, initialKeys: 0 });
   const [only] = guarantees;
   const single = guarantees.length === 1 && only !== undefined;
   const name = single ? only : 'session-guarantees';
@@ -171,4 +176,16 @@ function report(
   findings.add(guarantee, events([...core, ...others]), explain, history.key(event[read]!), () => ({
     witnesses: events(others).filter((i) => !shown.has(i)),
   }));
+}
+
+function requireGuarantees(guarantees: readonly string[]): void {
+  if (!Array.isArray(guarantees) || guarantees.length === 0)
+    throw new UsageError(
+      `sessionGuarantees: the first argument must list some of ${SESSION_GUARANTEES.join(', ')}; the options come second`,
+    );
+  const unknown = guarantees.find((name) => !Object.hasOwn(ABOUT, name));
+  if (unknown !== undefined)
+    throw new UsageError(
+      `sessionGuarantees: unknown guarantee "${unknown}"${didYouMean(String(unknown), SESSION_GUARANTEES)}`,
+    );
 }

@@ -1,3 +1,4 @@
+import { requireKnownOptions, requireNumbers } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -21,6 +22,8 @@ import { checkSteps } from './steps.ts';
  * *elapsed-time*: a node measured less than it waited, or more than the operation took.
  */
 export function clock(rules: ClockRules = NTP_RULES): Checker {
+  requireKnownOptions('clock', rules, { ratePpm: 0, driftPpm: 0, step: 0 });
+  requireNumbers('clock', rules, 'ratePpm', 'driftPpm', 'step');
   return {
     name: 'clock',
     about:

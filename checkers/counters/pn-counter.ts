@@ -1,3 +1,4 @@
+import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -25,7 +26,10 @@ const FUNCTIONS = [...CHANGES, 'read'];
  * the same on every node (*unconverged*). As in Maelstrom, marked reads may differ by indeterminate adds.
  * Any other read may be stale, but must be a sum of adds that began before it completed (*out-of-bounds*).
  */
-export function pnCounter(deadline: Deadline = ZERO_DEADLINE, { initial = 0 }: CounterOptions = {}): Checker {
+export function pnCounter(deadline: Deadline = ZERO_DEADLINE, options: CounterOptions = {}): Checker {
+  requireDeadline('pnCounter', deadline);
+  requireKnownOptions('pnCounter', options, { initial: 0 });
+  const { initial = 0 } = options;
   return {
     name: 'pn-counter',
     about: 'final reads of a counter agree and hold every acknowledged add',

@@ -1,3 +1,4 @@
+import { requireDeadline } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -25,12 +26,13 @@ const DEFAULT = 'retreat';
  * *agreement*: two honest nodes decided differently. *validity*: an honest node decided otherwise than an
  * honest commander had ordered.
  */
-export function byzantineAgreement({ within }: Deadline = ZERO_DEADLINE): Checker {
+export function byzantineAgreement(deadline: Deadline = ZERO_DEADLINE): Checker {
+  requireDeadline('byzantineAgreement', deadline);
   return {
     name: 'byzantine-agreement',
     about: 'Byzantine agreement: honest nodes decide the same, and what an honest commander ordered',
     looksAt: ['command', 'log'],
-    check: (history) => checkAgreement(history, within),
+    check: (history) => checkAgreement(history, deadline.within),
   };
 }
 

@@ -1,3 +1,4 @@
+import { requireDeadline } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
@@ -18,6 +19,7 @@ import { type Decisions, decisionsAbout, decisionsOf } from './decisions.ts';
  * node attacks, although the battle was planned after all faults had healed.
  */
 export function coordinatedAttack(deadline?: Deadline): Checker {
+  requireDeadline('coordinatedAttack', deadline);
   return {
     name: 'coordinated-attack',
     about: 'coordinated attack: all nodes attack in a battle that somebody planned, or none does',

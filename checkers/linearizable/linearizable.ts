@@ -1,3 +1,4 @@
+import { rejectMisspeltFields } from './model-fields.ts';
 import { OK } from '../../histories/op.ts';
 import type { Budget, Checker, Compared, Verdict } from '../checker.ts';
 import { requireKnownOptions } from '../known-options.ts';
@@ -36,6 +37,7 @@ export interface LinearizableOptions<S = unknown> {
 export function linearizable<S = unknown>(options: LinearizableOptions<S> = {}): Checker {
   requireKnownOptions('linearizable', options, { model: 0, initial: 0, initialKeys: 0 });
   const { model = 'register', initial = null, initialKeys } = options;
+  if (typeof model !== 'string') rejectMisspeltFields('linearizable', model);
   const chosen = typeof model === 'string' ? namedModel(model, initial, initialKeys) : model;
   const name = chosen?.name ?? 'register';
   return {

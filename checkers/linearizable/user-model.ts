@@ -1,3 +1,4 @@
+import { knownFieldsOf } from './model-fields.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS, OK } from '../../histories/op.ts';
 import { formatValue } from '../history/describe.ts';
@@ -20,7 +21,7 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
     throw new TypeError('a model needs two functions, init() and step(state, { f, argument, result })');
   // Return the model itself rather than a copy, because monitors are looked up by object identity.
   if (model.equal !== undefined && model.name !== undefined) return model as AnyModel;
-  if (model.equal !== undefined) return { name: 'object', ...model, equal: model.equal };
+  if (model.equal !== undefined) return { name: 'object', ...knownFieldsOf(model) } as AnyModel;
   const results = resultsOf(history);
   /** Results of `hash` by state. */
   const hashCache = new WeakMap<object, string>();
@@ -56,7 +57,7 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
   return {
     name: 'object',
     describe: (state) => formatValue(displayable(state)),
-    ...model,
+    ...knownFieldsOf(model),
     hash,
     equal: (a, b) => cachedHash(a) === cachedHash(b),
     step(state: S, operation) {

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -17,7 +18,8 @@ import { QUEUE_FUNCTIONS, type QueueElement, queueElements } from './queue-eleme
  * *unexpected*: an element was never enqueued, or its enqueue failed or began only after the dequeue.
  * *duplicated*: an element was dequeued more often than it can have been enqueued.
  */
-export function queue(): Checker {
+export function queue(options?: never): Checker {
+  requireNoOptions('queue', options);
   return {
     name: 'queue',
     about: 'every dequeued element was enqueued, and is dequeued no more often than that',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -19,7 +20,8 @@ const FUNCTIONS = ['read-init', 'read', 'write'];
  * does not link to the previous one. Each operation without a response has an unknown position, and excuses
  * one link to an unknown position.
  */
-export function causalRegister(): Checker {
+export function causalRegister(options?: never): Checker {
+  requireNoOptions('causalRegister', options);
   return {
     name: 'causal-register',
     about: 'each read of a causally ordered session sees the write before it',

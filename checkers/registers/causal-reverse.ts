@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -18,7 +19,8 @@ const FUNCTIONS = ['write', 'read'];
  * *causal-reverse*: a read contains write B but not write A, although A was acknowledged before B began.
  * *unexpected*: a read contains a value that was never written, or whose write failed.
  */
-export function causalReverse(): Checker {
+export function causalReverse(options?: never): Checker {
+  requireNoOptions('causalReverse', options);
   return {
     name: 'causal-reverse',
     about: 'no read shows a write without another that had been acknowledged before it began',

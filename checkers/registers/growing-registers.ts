@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -17,7 +18,8 @@ const FUNCTIONS = ['inc', 'read'];
  * *monotonic-cycle*: register values and real time order the operations in a cycle; *lost-update*: two
  * increments wrote the same value.
  */
-export function growingRegisters(): Checker {
+export function growingRegisters(options?: never): Checker {
+  requireNoOptions('growingRegisters', options);
   return {
     name: 'growing-registers',
     about: 'reads of increment-only registers fit one order that respects real time',

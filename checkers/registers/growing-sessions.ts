@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -17,7 +18,8 @@ const FUNCTIONS = ['inc', 'read', 'read-at'];
  * *monotonic-reads*: a process saw a smaller value or an earlier timestamp than before. *time-order*: a later
  * timestamp has a smaller value. *lost-update*: two increments returned the same value.
  */
-export function growingSessions(): Checker {
+export function growingSessions(options?: never): Checker {
+  requireNoOptions('growingSessions', options);
   return {
     name: 'growing-sessions',
     about: 'no process sees an increment-only register decrease',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -18,7 +19,8 @@ const FUNCTIONS = ['add', 'read'];
  * *session-order*: a process inserted a number that is not greater than its previous one. *lost*: the last
  * read lacks a number that was acknowledged before it began.
  */
-export function monotonic(): Checker {
+export function monotonic(options?: never): Checker {
+  requireNoOptions('monotonic', options);
   return {
     name: 'monotonic',
     about: 'numbers inserted by one transaction after another grow with the times of the transactions',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -17,7 +18,8 @@ const FUNCTIONS = ['write', 'read'];
  *
  * *monotonic-writes*: a read found a subkey, and then missed an earlier one.
  */
-export function subkeys(): Checker {
+export function subkeys(options?: never): Checker {
+  requireNoOptions('subkeys', options);
   return {
     name: 'subkeys',
     about: 'no read sees a later subkey of a key without an earlier one',

@@ -1,3 +1,4 @@
+import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -36,6 +37,8 @@ import { checkUpdates, reportWithUpdates, type Subject } from './lost-updates.ts
  * update on every node; if only on some, that is *missing*. The verdict also gives the time from the heal until all reads agreed.
  */
 export function convergence(deadline: Deadline = ZERO_DEADLINE, initial: InitialValues = {}): Checker {
+  requireDeadline('convergence', deadline);
+  requireKnownOptions('convergence', initial, { initial: 0, initialKeys: 0 });
   return {
     name: 'convergence',
     about: 'eventual consistency: final reads agree on every node and no acknowledged update is lost',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker } from '../checker.ts';
 import { count, describeOp } from '../history/describe.ts';
@@ -14,7 +15,8 @@ import { replicaStates } from './replica-states.ts';
  * Checks a replicated counter. Operations: `increment` and `decrement` (value: the amount) and `read`. A
  * read's state must equal the sum of the updates that its replica has delivered (*wrong-sum*).
  */
-export function replicatedCounter(): Checker {
+export function replicatedCounter(options?: never): Checker {
+  requireNoOptions('replicatedCounter', options);
   return replicatedType(
     'replicated-counter',
     'each read of a replicated counter is the sum of what its replica had delivered',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { Checker } from '../checker.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
@@ -17,7 +18,8 @@ import type { Observation } from './observations.ts';
  * delivered a write. *resurrected*: it has delivered a causally later write. *arbitration*: no total order of
  * the writes explains the winners on all replicas.
  */
-export function replicatedRegister(): Checker {
+export function replicatedRegister(options?: never): Checker {
+  requireNoOptions('replicatedRegister', options);
   return replicatedType(
     'replicated-register',
     'a last-writer-wins register shows a causally latest write, and all replicas order writes alike',

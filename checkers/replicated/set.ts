@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { Checker } from '../checker.ts';
 import { describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
@@ -32,7 +33,8 @@ const REGISTER: Effect = { adds: 'put', clears: () => true, scopeOf: () => null 
  * (*resurrected*, or *thin-air* if there was no add). No element may appear twice (*duplicated*). Without
  * removes, this is a grow-only set.
  */
-export function replicatedSet(): Checker {
+export function replicatedSet(options?: never): Checker {
+  requireNoOptions('replicatedSet', options);
   return replicatedType(
     'replicated-set',
     'an add-wins set holds every element with an add that no causally later remove observed',
@@ -46,7 +48,8 @@ export function replicatedSet(): Checker {
  * puts were concurrent (multi-value register; DeCandia et al. 2007, §4.4; Shapiro et al. 2011). Anomalies as
  * for sets.
  */
-export function replicatedMap(): Checker {
+export function replicatedMap(options?: never): Checker {
+  requireNoOptions('replicatedMap', options);
   return replicatedType(
     'replicated-map',
     'a replicated map shows the values of each key that no causally later update replaced',

@@ -1,3 +1,4 @@
+import { requireDeadline } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
@@ -27,6 +28,7 @@ import { type Delivered, deliveredOf } from './delivered.ts';
  * that another replica has. *lost* (safety): no replica has an acknowledged update.
  */
 export function strongEventual(deadline: Deadline = ZERO_DEADLINE): Checker {
+  requireDeadline('strongEventual', deadline);
   return {
     name: 'strong-eventual',
     about: 'strong eventual consistency: replicas with the same updates have the same state, at all times',

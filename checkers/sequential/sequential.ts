@@ -1,3 +1,4 @@
+import { rejectMisspeltFields } from '../linearizable/model-fields.ts';
 import type { History } from '../../histories/history.ts';
 import { cycleText, edgesOf, type Step } from '../causal/edges.ts';
 import { describe, eventsOf, whyOverwritten } from '../causal/explain.ts';
@@ -33,6 +34,7 @@ export interface SequentialOptions<S = unknown> extends InitialValues {
 export function sequential<S = unknown>(options: SequentialOptions<S> = {}): Checker {
   requireKnownOptions('sequential', options, { initial: 0, initialKeys: 0, model: 0 });
   const { model = 'register', ...values } = options;
+  if (typeof model !== 'string') rejectMisspeltFields('sequential', model);
   const chosen =
     typeof model === 'string' ? namedModel(model, values.initial ?? null, values.initialKeys) : model;
   if (chosen !== undefined) return sequentialObjects(chosen, typeof model !== 'string');

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -22,7 +23,8 @@ import { ADDS } from './set-elements.ts';
  * With `remove` operations, an element may be absent if its removal may have followed its add. It is
  * *resurrected* if it is present although a removal was acknowledged after every add and before the read.
  */
-export function set(): Checker {
+export function set(options?: never): Checker {
+  requireNoOptions('set', options);
   return {
     name: 'set',
     about: 'the last read of a set holds every acknowledged element and no other',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
@@ -9,7 +10,8 @@ import { elementStatus, followElements, staleLatency } from './set-elements.ts';
  * Measures how long reads can miss an element of a set after it was added (the stable latencies of Jepsen's
  * `set-full`). Always valid.
  */
-export function spreading(): Checker {
+export function spreading(options?: never): Checker {
+  requireNoOptions('spreading', options);
   return {
     name: 'spreading',
     about: 'how long reads miss an element after it was added; always valid',

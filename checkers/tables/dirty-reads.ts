@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -17,7 +18,8 @@ const FUNCTIONS = ['write', 'read'];
  * *failed-write-read*: a read returned the value of a failed write. Reads whose rows differ are only counted,
  * as `inconsistent`, because weak isolation permits them.
  */
-export function dirtyReads(): Checker {
+export function dirtyReads(options?: never): Checker {
+  requireNoOptions('dirtyReads', options);
   return {
     name: 'dirty-reads',
     about: 'no read of rows that are changed together holds the value of a write that failed',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -15,7 +16,8 @@ const FUNCTIONS = ['insert', 'upsert', 'read'];
  * *G2*: two inserts for one key succeeded, so each missed the other. *duplicated*: a read returned more than
  * one row.
  */
-export function exclusiveInserts(): Checker {
+export function exclusiveInserts(options?: never): Checker {
+  requireNoOptions('exclusiveInserts', options);
   return {
     name: 'exclusive-inserts',
     about: 'at most one of several mutually exclusive inserts succeeds (G2)',

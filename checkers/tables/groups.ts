@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -18,7 +19,8 @@ const OPERATION_NAMES = ['add', 'read'];
  * - *duplicated*: a read contains an element twice.
  * - *unexpected*: a read contains an element that was never added, or whose add failed.
  */
-export function groups(): Checker {
+export function groups(options?: never): Checker {
+  requireNoOptions('groups', options);
   return {
     name: 'groups',
     about: 'reads show groups of elements that were added together whole or not at all',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -16,7 +17,8 @@ const FUNCTIONS = ['transfer'];
  * *negative-balance*: an account's withdrawals exceed its deposits, even if every indeterminate deposit took
  * effect.
  */
-export function ledger(): Checker {
+export function ledger(options?: never): Checker {
+  requireNoOptions('ledger', options);
   return {
     name: 'ledger',
     about: 'no more is taken out of an account than was put in',

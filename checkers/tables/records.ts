@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -15,7 +16,8 @@ import { phrase } from '../history/phrase.ts';
  *
  * *partial-record*: a field that other records have is missing or null. *duplicated*: a key has two records.
  */
-export function records(): Checker {
+export function records(options?: never): Checker {
+  requireNoOptions('records', options);
   return {
     name: 'records',
     about: 'every record that is read is whole, and the only one of its key',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -17,7 +18,8 @@ const FUNCTIONS = ['write', 'read', 'strong-read'];
  * *dirty-read*: a read found a record that no strong read contains. *lost*: no strong read contains an
  * acknowledged record. *unconverged*: only some strong reads contain a record.
  */
-export function strongReads(): Checker {
+export function strongReads(options?: never): Checker {
+  requireNoOptions('strongReads', options);
   return {
     name: 'strong-reads',
     about: 'every record that was read or acknowledged is in every final read',

@@ -1,3 +1,4 @@
+import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -15,7 +16,8 @@ const OPERATION_NAMES = ['write', 'read'];
  *
  * Reports *version-divergence* if two reads return the same version with different values.
  */
-export function versions(): Checker {
+export function versions(options?: never): Checker {
+  requireNoOptions('versions', options);
   return {
     name: 'versions',
     about: 'each version of a row has one value',

@@ -1,3 +1,4 @@
+import { findOptionError } from '../text/unknown-option.ts';
 import { CLIENT_PROGRAM } from '../../../histories/client-program-errors.ts';
 import { UsageError } from '../errors/usage-error.ts';
 import type { Client } from './client.ts';
@@ -55,9 +56,8 @@ export function programClient(
     throw new UsageError(
       "programClient: the command must be an array of strings, such as ['python3', 'driver.py']",
     );
-  const unknown = Object.keys(options).find((name) => name !== 'shared' && name !== 'env');
-  if (unknown !== undefined)
-    throw new UsageError(`programClient: unknown option "${unknown}"; use shared or env`);
+  const error = findOptionError(options, ['shared', 'env']);
+  if (error !== undefined) throw new UsageError(`programClient: ${error}`);
   const program = { ...options, command };
   const newClient = (context: ProgramClientContext) => {
     if (context.programs === undefined) throw new ClientProgramError('needs the whole argument of newClient');
