@@ -9,7 +9,7 @@ import { healingOf, nodeOfOperation } from './history/final-reads.ts';
 import { identity } from './history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from './history/operations.ts';
 import { joined, type Phrase, phrase } from './history/phrase.ts';
-import { requireKnownOptions, requireDeadline } from './known-options.ts';
+import { requireDeadline, requireKnownOptions } from './known-options.ts';
 import { PeriodicChecker } from './online.ts';
 
 /** Options of `consensus`. */

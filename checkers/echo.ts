@@ -1,4 +1,3 @@
-import { requireNoOptions } from './known-options.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../histories/history.ts';
 import type { Checker, Verdict } from './checker.ts';
@@ -6,6 +5,7 @@ import { Findings } from './findings.ts';
 import { describeOp, formatValue } from './history/describe.ts';
 import { operationsOf } from './history/operations.ts';
 import { phrase } from './history/phrase.ts';
+import { requireNoOptions } from './known-options.ts';
 
 /**
  * Checks that each response equals its request (Maelstrom's `echo`). Operations: `echo` (value: anything;

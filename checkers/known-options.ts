@@ -18,7 +18,11 @@ export function requireNoOptions(factory: string, options: unknown): void {
 }
 
 /** Throws unless `values` has a number under each of `names`. No comparison with a missing number finds a violation. */
-export function requireNumbers<Values>(factory: string, values: Values, ...names: (keyof Values & string)[]): void {
+export function requireNumbers<Values>(
+  factory: string,
+  values: Values,
+  ...names: (keyof Values & string)[]
+): void {
   const wrong = names.find((name) => typeof values[name] !== 'number' || Number.isNaN(values[name]));
   if (wrong !== undefined) throw new UsageError(`${factory}: ${wrong} must be a number`);
 }

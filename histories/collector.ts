@@ -19,6 +19,7 @@ export class Collector {
   readonly path: string;
   private readonly builder = new HistoryBuilder();
   private readonly warnings: ReadWarning[] = [];
+  private isCutShort: true | undefined;
   private lastIndex = -1;
   private hasGap = false;
   private untimed = 0;
@@ -55,20 +56,26 @@ export class Collector {
     this.warnings.push(line === undefined ? { message } : { line, message });
   }
 
+  /** Warns that the file is truncated, so that events may be missing at its end. */
+  warnOfTruncation(message: string, line: number): void {
+    this.warn(message, line);
+    this.isCutShort = true;
+  }
+
   finish(): Decoded {
-    const { untimed, builder, byMomus } = this;
+    const { untimed, builder, byMomus, isCutShort } = this;
     const earlier = this.calls?.end() ?? [];
     if (untimed > 0)
       this.warn(
         `${untimed === builder.length ? 'the' : `${untimed} of ${builder.length}`} events have no timestamps; their indices are used instead`,
       );
     const history = builder.build();
-    if (earlier.length === 0) return { history, warnings: this.warnings, byMomus };
+    if (earlier.length === 0) return { history, warnings: this.warnings, byMomus, isCutShort };
     const calls = earlier.length === 1 ? 'a call was' : `${earlier.length} calls were`;
     this.warn(
       `${calls} made before the history begins; reads of earlier values look invalid unless you declare them with --initial`,
     );
-    return { history: withEarlierCalls(history, earlier), warnings: this.warnings, byMomus };
+    return { history: withEarlierCalls(history, earlier), warnings: this.warnings, byMomus, isCutShort };
   }
 
   /** Returns the event's number for reports: its index, or its position if the indices count something else. */

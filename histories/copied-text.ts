@@ -46,8 +46,10 @@ export class CopiedText {
       }
       if (text.slice(0, text.length - rest.length).trim() === '') return text;
       this.isFenced = lines.slice(0, linesAbove).some((above) => above.trim().startsWith('```'));
-      const what = linesAbove === 1 ? 'the first line is' : `the first ${linesAbove} lines are`;
-      this.warnings.push({ message: `${what} not part of a history, and ignored` });
+      const what = linesAbove === 1 ? 'the first line has' : `the first ${linesAbove} lines have`;
+      this.warnings.push({
+        message: `${what} no operation, so the history begins at line ${linesAbove + 1}`,
+      });
       return '\n'.repeat(linesAbove) + this.cleaned(rest);
     }
     return text;

@@ -12,6 +12,8 @@ export interface Decoded {
   readonly warnings: readonly ReadWarning[];
   /** Whether Momus wrote the file, so that nothing in it needs to be guessed. */
   readonly byMomus?: boolean | undefined;
+  /** Set if the file is truncated. */
+  readonly isCutShort?: true | undefined;
 }
 
 /** A streaming parser for one history file format. */

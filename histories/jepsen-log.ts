@@ -69,7 +69,7 @@ export class JepsenLogDecoder implements Decoder {
         ? TRUNCATED_LINE_WARNING
         : this.ends.whyCut(text);
     if (why === undefined) this.parseLine(text, line);
-    else this.collector.warn(why, line);
+    else this.collector.warnOfTruncation(why, line);
   }
 
   private isComplete(forms: string): boolean {

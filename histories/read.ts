@@ -43,7 +43,7 @@ export interface ReadHistory {
   readonly format: HistoryFormat;
   /** Repairs and guesses made while reading; to be shown together with any verdict. */
   readonly warnings: readonly ReadWarning[];
-  /** Set if the gzip data ends early, so that any number of events may be missing. */
+  /** Set if the file is truncated, so that any number of events may be missing. */
   readonly isCutShort?: true;
 }
 
@@ -94,7 +94,7 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
     format,
     history,
     warnings: [...copied.warnings, ...warnings, ...(cutShort ? [{ message }] : [])],
-    ...(cutShort && { isCutShort: true }),
+    ...((cutShort || read.isCutShort) && { isCutShort: true }),
   };
 }
 

@@ -1,10 +1,10 @@
-import { requireKnownOptions } from '../known-options.ts';
 import { crashSignalOf, type ExcuseFields, fatalSignalOf } from '../../histories/excuses.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS, type Op } from '../../histories/op.ts';
 import { lastLineText, programWordsIn, TOLERATED_CALLS } from '../../histories/recorded-texts.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, BlindSpot, Checker, OnlineChecker, Verdict } from '../checker.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { damagedFilesNamedBy } from './damaged-files.ts';
 import { errorPattern } from './errors.ts';
 import { type Explanation, explained } from './explained.ts';

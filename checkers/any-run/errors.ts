@@ -1,7 +1,7 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
+import { requireNoOptions } from '../known-options.ts';
 
 /** A group of errors that differ only in the numbers they contain. */
 export interface ErrorGroup {

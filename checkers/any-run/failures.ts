@@ -1,8 +1,8 @@
-import { requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import type { Anomaly, Checker, Verdict } from '../checker.ts';
 import { operationsAbout } from '../history/subjects.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { type Explanation, explained } from './explained.ts';
 
 /** Event name (`f`) that records an exception thrown by a function test. */

@@ -1,9 +1,9 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { INFO, INVOKE, type Nanos, NEMESIS, OP_TYPES } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { faultsOf } from '../history/fault-spans.ts';
 import { type Phase, phaseAt, phasesOf } from '../history/phases.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { type Quantiles, quantiles } from '../structures/quantiles.ts';
 import { type Recovery, recoveriesOf } from './recovery.ts';
 

@@ -1,4 +1,3 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, type Op } from '../../histories/op.ts';
 import { displayLines } from '../../histories/text/display-lines.ts';
@@ -7,6 +6,7 @@ import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { NEVER_CHECKED } from '../glossary/blind-spots.ts';
 import { formatTime } from '../history/describe.ts';
 import { operationsAbout } from '../history/subjects.ts';
+import { requireNoOptions } from '../known-options.ts';
 
 /** Event name (`f`) that records an invariant of a function test. The stored format calls an invariant a "promise". */
 export const INVARIANT_EVENT = 'promise';

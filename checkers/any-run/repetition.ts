@@ -1,10 +1,10 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import { parseUnsupportedUse } from '../../histories/recorded-texts.ts';
 import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { list } from '../history/describe.ts';
+import { requireNoOptions } from '../known-options.ts';
 
 /** Event names for a thread that ran for seconds without a system call (`SPIN`), and for an unsupported system call. */
 const SPIN = 'process/spin';

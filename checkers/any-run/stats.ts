@@ -1,8 +1,8 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { operationsOf } from '../history/operations.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { hasData, valuesRead } from './reads.ts';
 
 interface Tally {

@@ -1,4 +1,3 @@
-import { requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import { MEMBER_ABANDONED, MEMBER_REFUSED, MEMBER_UNANSWERED } from '../../histories/member-events.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
@@ -7,6 +6,7 @@ import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import { MISSED_DATA, missedData } from './missed-data.ts';
 import { unjudgedLosses } from './missing-keys.ts';
 import { hasEffectiveUpdate, NO_UPDATES } from './no-updates.ts';

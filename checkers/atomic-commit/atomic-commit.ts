@@ -10,7 +10,7 @@ import { identity } from '../history/identity.ts';
 import { entriesAbout, type LastLog } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
-import { requireKnownOptions, requireDeadline } from '../known-options.ts';
+import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import { type Quantiles, quantiles } from '../structures/quantiles.ts';
 import {
   type Account,

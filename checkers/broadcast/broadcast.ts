@@ -6,7 +6,7 @@ import type { AnomalyName } from '../glossary/anomalies.ts';
 import { keptStateOf } from '../history/log-consistency.ts';
 import { entriesAbout } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
-import { requireKnownOptions, requireDeadline } from '../known-options.ts';
+import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import {
   checkCreation,
   checkDelivery,

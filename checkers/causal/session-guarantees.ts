@@ -1,10 +1,10 @@
-import { didYouMean } from '../../src/core/text/did-you-mean.ts';
 import { UsageError } from '../../src/core/errors/usage-error.ts';
-import { requireKnownOptions } from '../known-options.ts';
+import { didYouMean } from '../../src/core/text/did-you-mean.ts';
 import type { Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { NO_FUTURE_READS } from '../glossary/guarantees.ts';
 import { joined, phrase } from '../history/phrase.ts';
+import { requireKnownOptions } from '../known-options.ts';
 import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { edgesOf, type Step } from './edges.ts';
 import { describe, eventsOf, narrate, processOf, valueText, writeName } from './explain.ts';

@@ -1,4 +1,3 @@
-import { requireKnownOptions, requireNumbers } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -6,6 +5,7 @@ import { formatTime, nameOp } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireKnownOptions, requireNumbers } from '../known-options.ts';
 import { checkBounds } from './bounds.ts';
 import { readingsOf } from './readings.ts';
 import { type ClockRules, NTP_RULES } from './rules.ts';

@@ -1,4 +1,3 @@
-import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -9,6 +8,7 @@ import { finalReadsOf, healingOf, markedFinalReads, nodeOfOperation } from '../h
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { Replicas } from '../history/replicas.ts';
+import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import { isSumOfSome } from '../structures/sums.ts';
 import { CHANGES, type CounterOptions, deltaOf, sumOf } from './counter.ts';
 import { checkPossibleSums, withUndecidedSums } from './possible-sums.ts';

@@ -1,4 +1,3 @@
-import { requireDeadline } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -10,6 +9,7 @@ import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireDeadline } from '../known-options.ts';
 import { type Decisions, decisionsAbout, decisionsOf } from './decisions.ts';
 
 /** The decision of a general who received no order (Lamport, Shostak and Pease 1982, section 3). */

@@ -1,4 +1,3 @@
-import { requireDeadline } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
@@ -8,6 +7,7 @@ import { healingOf } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireDeadline } from '../known-options.ts';
 import { type Decisions, decisionsAbout, decisionsOf } from './decisions.ts';
 
 /**

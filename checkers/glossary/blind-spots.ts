@@ -45,6 +45,7 @@ export const BLIND_SPOT_KINDS = {
   'caught-assertion': { subject: null, group: 'possible-violation' },
   'caught-violation': { subject: 'checker', group: 'possible-violation' },
   'killed-assertions': { subject: null, group: 'possible-violation' },
+  'truncated-history': { subject: null, group: 'possible-violation' },
   'unfinished-command': { subject: 'command', group: 'incomplete-search' },
   'untried-crash-points': { subject: null, group: 'incomplete-search' },
   'untried-interleavings': { subject: null, group: 'incomplete-search' },

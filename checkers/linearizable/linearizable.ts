@@ -1,10 +1,10 @@
-import { rejectMisspeltFields } from './model-fields.ts';
 import { OK } from '../../histories/op.ts';
 import type { Budget, Checker, Compared, Verdict } from '../checker.ts';
 import { requireKnownOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { withWholeHistoryIndices } from '../renumbered.ts';
 import { type Intervals, intervalsOf } from './intervals.ts';
+import { rejectMisspeltFields } from './model-fields.ts';
 import { screenModel } from './model-screen.ts';
 import { type ModelName, namedModel } from './models/named.ts';
 import { screenRegisters } from './register/screen.ts';

@@ -19,7 +19,9 @@ const FIELDS = Object.keys({
 
 /** Copies the fields that Momus knows. Unlike a spread, it includes the methods of a class, and binds them to the model. */
 export function knownFieldsOf<M extends object>(model: M): M {
-  const entries = FIELDS.map((name) => [name, Reflect.get(model, name)]).filter(([, value]) => value !== undefined);
+  const entries = FIELDS.map((name) => [name, Reflect.get(model, name)]).filter(
+    ([, value]) => value !== undefined,
+  );
   return Object.fromEntries(
     entries.map(([name, value]) => [name, typeof value === 'function' ? value.bind(model) : value]),
   );
@@ -33,7 +35,10 @@ export function rejectMisspeltFields(factory: string, model: object): void {
   const functions = functionsOf(model);
   const missing = FIELDS.filter((name) => name !== 'name' && !(name in model));
   for (const name of functions.keys()) {
-    const hint = FIELDS.includes(name) || name.startsWith('_') || name in Object.prototype ? '' : didYouMean(name, missing);
+    const hint =
+      FIELDS.includes(name) || name.startsWith('_') || name in Object.prototype
+        ? ''
+        : didYouMean(name, missing);
     if (hint !== '' && !functions.values().some((code) => code.split(/(?=\.)|[^\w$.]/).includes(`.${name}`)))
       throw new UsageError(
         `${factory}: a model has no field "${name}"${hint}; if it is your own function, name it "_${name}"`,

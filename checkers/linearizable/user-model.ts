@@ -1,10 +1,10 @@
-import { knownFieldsOf } from './model-fields.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS, OK } from '../../histories/op.ts';
 import { formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { guessResults, MAX_RESULTS } from './guess-results.ts';
 import type { AnyModel, Model, ModelOperation } from './model.ts';
+import { knownFieldsOf } from './model-fields.ts';
 import { StepError, stepOf } from './step.ts';
 
 /**

@@ -1,4 +1,3 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -6,6 +5,7 @@ import { Findings } from '../findings.ts';
 import { count, describeOp, formatValue } from '../history/describe.ts';
 import { operationsByKey } from '../history/operations.ts';
 import { joined, phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { PeriodicChecker } from '../online.ts';
 import { QUEUE_FUNCTIONS, type QueueElement, queueElements } from './queue-elements.ts';
 

@@ -1,4 +1,3 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -6,6 +5,7 @@ import { describeOp, formatValue } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import { edge, groupBy, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { cyclicComponents, type Digraph, Edges, shortCycle } from '../structures/digraph.ts';
 
 const FUNCTIONS = ['inc', 'read'];

@@ -1,4 +1,3 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -6,6 +5,7 @@ import { nameOp } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { listed, phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 
 const FUNCTIONS = ['add', 'read'];
 

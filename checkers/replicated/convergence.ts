@@ -1,4 +1,3 @@
-import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -20,6 +19,7 @@ import { identity } from '../history/identity.ts';
 import { byKey, groupBy, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { Replicas } from '../history/replicas.ts';
+import { requireDeadline, requireKnownOptions } from '../known-options.ts';
 import { isCounterHistory } from '../suited/vocabulary.ts';
 import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
 import { checkUpdates, reportWithUpdates, type Subject } from './lost-updates.ts';

@@ -1,10 +1,10 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker } from '../checker.ts';
 import { count, describeOp } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { isSumOfSome } from '../structures/sums.ts';
 import { includes, total } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';

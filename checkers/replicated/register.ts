@@ -1,8 +1,8 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { Checker } from '../checker.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { includes } from '../structures/version-vector.ts';
 import { judgeArbitration, type Win } from './arbitration.ts';
 import { firstKnowers } from './first-knowers.ts';

@@ -1,9 +1,9 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { Checker } from '../checker.ts';
 import { describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { includes } from '../structures/version-vector.ts';
 import { firstKnowers } from './first-knowers.ts';
 import { type Case, replicatedType } from './judge.ts';

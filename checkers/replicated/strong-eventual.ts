@@ -1,4 +1,3 @@
-import { requireDeadline } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
@@ -11,6 +10,7 @@ import { malformed } from '../history/malformed.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { Replicas } from '../history/replicas.ts';
+import { requireDeadline } from '../known-options.ts';
 import { type Delivered, deliveredOf } from './delivered.ts';
 
 /**

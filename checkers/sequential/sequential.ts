@@ -1,4 +1,3 @@
-import { rejectMisspeltFields } from '../linearizable/model-fields.ts';
 import type { History } from '../../histories/history.ts';
 import { cycleText, edgesOf, type Step } from '../causal/edges.ts';
 import { describe, eventsOf, whyOverwritten } from '../causal/explain.ts';
@@ -9,6 +8,7 @@ import type { Budget, Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { joined, phrase } from '../history/phrase.ts';
 import { requireKnownOptions } from '../known-options.ts';
+import { rejectMisspeltFields } from '../linearizable/model-fields.ts';
 import { type ModelName, namedModel } from '../linearizable/models/named.ts';
 import { type OwnModel, withModelDefaults } from '../linearizable/user-model.ts';
 import { withVacuousModel } from '../linearizable/vacuous-model.ts';

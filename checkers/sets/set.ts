@@ -1,4 +1,3 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -8,6 +7,7 @@ import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { type LagReporter, lagReporter } from './lagging-replicas.ts';
 import { ADDS } from './set-elements.ts';
 

@@ -1,8 +1,8 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
 import { operationsByKey } from '../history/operations.ts';
+import { requireNoOptions } from '../known-options.ts';
 import { quantiles } from '../structures/quantiles.ts';
 import { elementStatus, followElements, staleLatency } from './set-elements.ts';
 

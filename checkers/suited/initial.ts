@@ -83,7 +83,7 @@ export const WITH_INITIAL = {
   pram: forAnyObject(pram),
   sequential: forAnyObject(sequential),
   convergence: forAnyObject((initial) => convergence(ZERO_DEADLINE, initial)),
-  set: forCollections(set),
+  set: forCollections(() => set()),
   'set-full': forCollections(() => setFull({ lastCallDecides: true })),
   'set-full-linearizable': forCollections(() => setFull({ linearizable: true })),
   'list-append': forCollections(({ model }) => listAppend({ model })),

@@ -1,10 +1,10 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { describeOp } from '../history/describe.ts';
 import { operationsByKey } from '../history/operations.ts';
 import { listed, phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 
 const FUNCTIONS = ['insert', 'upsert', 'read'];
 

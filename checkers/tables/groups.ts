@@ -1,4 +1,3 @@
-import { requireNoOptions } from '../known-options.ts';
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -7,6 +6,7 @@ import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { requireNoOptions } from '../known-options.ts';
 
 const OPERATION_NAMES = ['add', 'read'];
 

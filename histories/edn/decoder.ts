@@ -42,7 +42,10 @@ export class EdnDecoder implements Decoder {
     const rest = this.chunks.join('');
     if (!COMMENTS.test(rest)) this.reportTruncation(rest);
     else if (this.openBracket !== '')
-      this.collector.warn(`the "${this.openBracket}" around the operations is never closed`, this.line);
+      this.collector.warnOfTruncation(
+        `the "${this.openBracket}" around the operations is never closed`,
+        this.line,
+      );
     const warning = this.leftOut.warning();
     if (warning !== undefined) this.collector.warn(warning);
     return this.collector.finish();
@@ -114,7 +117,7 @@ export class EdnDecoder implements Decoder {
         this.line,
         'a bracket or quote in this operation is never closed; repair or delete the operation',
       );
-    this.collector.warn('the last operation is truncated and was ignored', this.line);
+    this.collector.warnOfTruncation('the last operation is truncated, so it was left out', this.line);
   }
 }
 

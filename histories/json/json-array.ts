@@ -47,7 +47,10 @@ export class JsonArrayDecoder implements Decoder {
         'the list of events ends here, and more text follows; put all events into one list, or one per line without a list',
       );
     if (torn !== undefined)
-      this.collector.warn('the list of events is never closed; its truncated end was ignored', torn);
+      this.collector.warnOfTruncation(
+        'the list of events is never closed; its truncated end was left out',
+        torn,
+      );
     for (const warning of [this.json.warning(), this.leftOut.warning()])
       if (warning !== undefined) this.collector.warn(warning);
     return this.collector.finish();

@@ -41,7 +41,7 @@ export class JsonlDecoder implements Decoder {
     const line = this.lines.count + 1;
     const event = this.json.parse(tail, this.mayBeLarge);
     if (event !== undefined) this.add(event, line);
-    else if (tail.trim() !== '') this.collector.warn(TRUNCATED_LINE_WARNING, line);
+    else if (tail.trim() !== '') this.collector.warnOfTruncation(TRUNCATED_LINE_WARNING, line);
     const warning = this.json.warning();
     if (warning !== undefined) this.collector.warn(warning);
     return this.collector.finish();

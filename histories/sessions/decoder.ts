@@ -74,11 +74,11 @@ export class SessionsDecoder implements Decoder {
     const why = last.startsWith('r') ? ends.whyCut(last) : undefined;
     try {
       if (why === undefined) return this.parse(text);
-      this.collector.warn(why, line);
+      this.collector.warnOfTruncation(why, line);
       return this.parse(completeLines);
     } catch (error) {
       if (last !== '' && isTorn(error)) {
-        this.collector.warn(TRUNCATED_LINE_WARNING, line);
+        this.collector.warnOfTruncation(TRUNCATED_LINE_WARNING, line);
         return this.parse(completeLines);
       }
       if (!(error instanceof SessionsError)) throw error;

@@ -1,6 +1,6 @@
 /** The warning for a truncated last line. */
 export const TRUNCATED_LINE_WARNING =
-  'the last line is truncated, perhaps because its writer was killed, and was ignored';
+  'the last line is truncated, perhaps because its writer was killed, so it was left out';
 
 /** Matches a final name or number that no quote or bracket terminates. */
 const LAST_TOKEN = /(?<=\s)[\w:.+-]+$/;
@@ -23,6 +23,6 @@ export class LineEnds {
     const end = LAST_TOKEN.exec(line)?.[0];
     const longer = end && [...this.ends].find((other) => other.length > end.length && other.startsWith(end));
     if (!longer) return undefined;
-    return `the last line has no line break, so ${end} may be the beginning of ${longer} and was ignored; if it is complete, end it with a line break`;
+    return `the last line has no line break, so ${end} may be the beginning of ${longer}, and the line was left out; if it is complete, end it with a line break`;
   }
 }

@@ -3,7 +3,8 @@ import * as checkers from '../../checkers/index.ts';
 import { HistoryBuilder } from '../../histories/index.ts';
 import { episodic } from '../../nemeses/index.ts';
 
-const { broadcast, clock, convergence, linearizable, pnCounter, runChecker, sequential, sessionGuarantees } = checkers;
+const { broadcast, clock, convergence, linearizable, pnCounter, runChecker, sequential, sessionGuarantees } =
+  checkers;
 
 /** The exported functions that take no options, but checkers, histories, names or values. */
 const OTHERS = /^(compose|invariant|mapped|measured|runCheckers?|suitedTo|together|\w+Model)$/;
@@ -11,7 +12,8 @@ const FACTORIES = Object.entries(checkers).filter(
   ([name, value]) => typeof value === 'function' && !OTHERS.test(name),
 );
 
-const call = (factory: unknown, ...args: unknown[]) => Reflect.apply(factory as () => unknown, undefined, args);
+const call = (factory: unknown, ...args: unknown[]) =>
+  Reflect.apply(factory as () => unknown, undefined, args);
 
 test.each(FACTORIES)('%s rejects an unknown option', (name, factory) => {
   expect(() => call(factory, { misspelt: true })).toThrow(`${name}: `);
@@ -63,6 +65,10 @@ test.each([
 ])('a class with fields of its own is a model: %j', (seats, valid) => {
   const history = new HistoryBuilder();
   for (const [i, value] of seats.entries())
-    for (const type of ['invoke', 'ok'] as const) history.append({ time: i, process: 0, type, f: 'take', value });
-  expect(runChecker(linearizable({ model: new Seats() }), history.build()).valid).toBe(valid);
+    for (const type of ['invoke', 'ok'] as const)
+      history.append({ time: i, process: 0, type, f: 'take', value });
+  expect(
+    runChecker(linearizable({ model: new Seats() }), history.build(), { budget: checkers.DEFAULT_BUDGET })
+      .valid,
+  ).toBe(valid);
 });

@@ -130,17 +130,22 @@ test('a torn last line is left out of a check, and said', async () => {
   expect(err).toMatch(/truncated/);
 });
 
-test('a truncated gzip file does not pass', async () => {
-  const lines = ['write', 'read'].flatMap((f) =>
-    ['invoke', 'ok'].map((type) => JSON.stringify({ process: 0, type, f, value: 1 })),
-  );
-  const whole = gzipSync(`${lines.join('\n')}\n`);
-  const codes = [];
-  for (const bytes of [whole, whole.subarray(0, -4)]) {
-    writeFileSync(temporary('cut.jsonl.gz'), bytes);
-    codes.push((await momus('check', temporary('cut.jsonl.gz'))).code);
-  }
-  expect(codes).toEqual([0, 2]);
+const WHOLE = ['write', 'read']
+  .flatMap((f) => ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value: 1 })}\n`))
+  .join('');
+
+test.each([
+  ['cut.jsonl.gz', gzipSync(WHOLE).subarray(0, -4)],
+  ['cut.jsonl', `${WHOLE}{"process":0,"ty`],
+  ['cut.json', `[${WHOLE.replaceAll('\n', ',\n')}{"process":0,"ty`],
+  ['cut.edn', `${WHOLE.replaceAll(/"(\w+)"[:]?/g, ':$1 ')}{:process 0, :ty`],
+])('the truncated file %s passes only with --accept', async (name, content) => {
+  writeFileSync(temporary(name), content);
+  expect(await momus('check', temporary(name))).toMatchObject({
+    code: 2,
+    out: expect.stringContaining('--accept'),
+  });
+  expect((await momus('check', temporary(name), '--accept', 'truncated-history=killed')).code).toBe(0);
 });
 
 test('a run that passes prints its verdict and keeps its record', async () => {

@@ -62,7 +62,7 @@ test("elle-cli's list of JSON events", async () => {
   });
   const without = '[{"type":"ok","value":[["append","x",1]],"process":3}]';
   expect((await read(without)).events).toEqual([[3, 'ok', 'txn', [['append', 'x', 1]]]]);
-  expect((await read(text.slice(0, -30))).warnings.join()).toContain('its truncated end was ignored');
+  expect((await read(text.slice(0, -30))).warnings.join()).toContain('its truncated end was left out');
   expect(await problem(`${text}[]`)).toContain('history.txt:3: the list of events ends here');
   expect(await problem('[{"type":"ok"},\n\n{"type":"ok"}]')).toContain('history.txt:1: "f" must be');
 });

@@ -150,7 +150,7 @@ test('a last line that is cut within a number, or before it, is left out with a 
   for (const end of ['1\t:ok\t:read\t11', '1\t:ok\t:read', '1\t:ok\t:re', '1\t:ok\t:read\t[11']) {
     const { events, warnings } = await read(whole + end, 'history.txt');
     expect(events, end).toHaveLength(3);
-    expect(warnings).toContain('and was ignored');
+    expect(warnings).toContain('was left out');
   }
   expect((await read(`${whole}1\t:ok\t:read\t1137`, 'history.txt')).events).toHaveLength(4);
   const sessions = 'w 1 137\n---\nr 1 137\n---\n';

@@ -322,6 +322,11 @@ export function rejectingVerdicts(spots: readonly BlindSpot[], strictness: Stric
   return [{ ...rejection, valid: 'unknown', anomalies: [], counts: {}, vacuous: [] }];
 }
 
+/** Whether a verdict makes a pass `unknown` because of a blind spot. */
+export function isRejection({ checker, code }: Verdict): boolean {
+  return [STRICT, UNVERIFIED_TEST, POSSIBLE_VIOLATION, UPDATES].includes(checker) || code === FEW_SUCCESSES;
+}
+
 /** Marks the blind spots that a test accepts. */
 export function withAcceptedSpots(verdicts: readonly Verdict[], accept?: Accept): readonly Verdict[] {
   if (accept === undefined) return verdicts;

@@ -13,7 +13,9 @@ export function findOptionError(
     return `the options must be an object, as in { ${names[0]}: ... }`;
   const unknown = Object.keys(options).find((name) => !names.includes(name));
   if (unknown === undefined) return undefined;
-  const advice = Object.hasOwn(suggestions, unknown) ? ` (${suggestions[unknown]})` : didYouMean(unknown, names);
+  const advice = Object.hasOwn(suggestions, unknown)
+    ? ` (${suggestions[unknown]})`
+    : didYouMean(unknown, names);
   const all =
     names.length === 1
       ? `only option is ${names[0]}`

@@ -1,6 +1,6 @@
-import { findOptionError } from '../text/unknown-option.ts';
 import { CLIENT_PROGRAM } from '../../../histories/client-program-errors.ts';
 import { UsageError } from '../errors/usage-error.ts';
+import { findOptionError } from '../text/unknown-option.ts';
 import type { Client } from './client.ts';
 import type { NodeLocation } from './node-location.ts';
 

@@ -128,7 +128,9 @@ test('a shared process that is stuck is replaced', async () => {
 
 test('a command in one string, and an unknown option, are rejected', () => {
   expect(() => programClient('python3 driver.py' as never)).toThrow('array of strings');
-  expect(() => programClient(['driver'], { share: true } as never)).toThrow('unknown option share (did you mean "shared"?)');
+  expect(() => programClient(['driver'], { share: true } as never)).toThrow(
+    'unknown option share (did you mean "shared"?)',
+  );
 });
 
 test('in real time, a program runs in its directory, and its exit is noticed although a child has its pipes', async () => {

@@ -1,4 +1,5 @@
 import { vacuity } from '../../../../checkers/any-run/vacuity.ts';
+import { blindSpot } from '../../../../checkers/blind-spot.ts';
 import type { Checker, Verdict } from '../../../../checkers/checker.ts';
 import { runChecker } from '../../../../checkers/compose.ts';
 import { renumbered } from '../../../../checkers/renumbered.ts';
@@ -7,6 +8,7 @@ import { separateConcurrentCalls } from '../../../../histories/concurrent-calls.
 import type { History } from '../../../../histories/history.ts';
 import { HistoryTooLarge } from '../../../../histories/history-file-error.ts';
 import { readHistory } from '../../../../histories/read.ts';
+import { blindSpotVerdicts } from '../../../core/spec/blind-spots.ts';
 import { findingOf, tracesOf } from '../../../report/record/judged.ts';
 import { describeError, isUserError } from '../../../run/perform/describe-error.ts';
 import type { CheckMessage, CheckTask } from './check-task.ts';
@@ -21,19 +23,14 @@ import { tuplesOf } from './tuples.ts';
 
 type Send = (news: CheckMessage) => void;
 
-/** The missing events may have a violation, so the rest cannot pass. */
+/** The missing events may have a violation, so the rest passes only if the user accepts that. */
 const CUT_SHORT: Checker = {
   name: 'file',
   about: 'the file is complete',
-  check: () => ({
-    checker: 'file',
-    valid: 'unknown',
-    anomalies: [],
-    counts: {},
-    vacuous: [],
-    reason:
-      'the gzip data ends early; fetch the file again, or unpack it to check only the events that it has',
-  }),
+  check: () =>
+    blindSpotVerdicts('file', [
+      blindSpot('truncated-history', 'the file is truncated, so its last events were not checked'),
+    ])[0]!,
 };
 
 /** Reads and checks a history, and sends a message after each step. Never rejects: errors are sent, too. */

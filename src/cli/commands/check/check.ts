@@ -2,6 +2,7 @@ import { DEFAULT_BUDGET } from '../../../../checkers/checker.ts';
 import { HISTORY_FORMATS } from '../../../../histories/format.ts';
 import { printable } from '../../../../histories/text/printable.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { isRejection } from '../../../core/spec/blind-spots.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { formatJudgement } from '../../../report/judgement.ts';
 import { EXIT, exitCode } from '../../exit-codes.ts';
@@ -54,7 +55,7 @@ async function checkFile(
     run === undefined
       ? await judgeFile(task)
       : await (await import('./judge-stored-run.ts')).judgeStoredRun(run, task.budget);
-  // A stored run keeps its verdict: other runs of its test may have verified what it did not.
+  // A stored run has the verdict of its test, whose other runs may have verified what it did not.
   const judged = run === undefined || flags.strict ? withRejections(lenient) : lenient;
   if (judged.state === 'unread') {
     if (flags.json) terminal.out(jsonOutput({ file, valid: 'unknown', verdicts: [], reason: judged.reason }));
@@ -69,6 +70,10 @@ async function checkFile(
     const detected = takenFor === undefined ? '' : `, detected as ${takenFor}`;
     terminal.out(terminal.paint.dim(`${printable(file)}: ${counted(events, 'event')}${detected}\n`));
     terminal.out(formatJudgement(result, terminal));
+    if (verdicts.some(isRejection)) {
+      const command = run === undefined ? 'pass' : 'run the test with';
+      terminal.out(terminal.paint.dim(`\n  If a blind spot is intended, ${command} --accept 'NAME=REASON'.`));
+    }
   }
   await writePage(judged);
   return exitCode(result.valid);
