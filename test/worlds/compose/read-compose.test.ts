@@ -367,7 +367,8 @@ test('ignored settings are named once, with their first location', () => {
 `);
   expect(warnings.map((text) => text.replaceAll(/\/\S*\//g, ''))).toEqual([
     'compose.yaml:2:78: user: Docker Compose accepts only a string here; quote the value',
-    'these settings have no effect in a test: init (compose.yaml:2:18), deploy.resources.limits (compose.yaml:2:53)',
+    'a test does not enforce these limits, so it cannot find the failures that they cause: deploy.resources.limits (compose.yaml:2:53)',
+    'these settings have no effect in a test: init (compose.yaml:2:18)',
   ]);
   expect(notes).toEqual([]);
 });
@@ -401,17 +402,16 @@ test('an inherited build without a context uses the project directory', () => {
   expect(services[0]!.build).toMatchObject({ context: folder, target: 't' });
 });
 
-test('misspelt restart policies, limits and protocols are named', () => {
-  const { warnings } = read(`services:
-  a: { image: a, restart: unless_stopped, ulimits: { nofiles: 64, nproc: { soft: 1, hart: 2 } } }
-  b: { image: b, deploy: { restart_policy: { condition: on_failure } }, ports: [{ target: 1, protocol: tpc }] }
-  c: { image: c, restart: "on-failure:3", ulimits: { nofile: { soft: 1, hard: 2 } }, ports: ["53/udp"] }
-`);
-  expect(warnings.map((text) => text.replace(/^\S+:(\d+):\d+/, '$1'))).toEqual([
-    '2: unknown restart policy "unless_stopped" has no effect (did you mean "unless-stopped"?)',
-    '2: unknown ulimit "nofiles" has no effect (did you mean "nofile"?)',
-    '2: unknown ulimit setting "hart" has no effect (did you mean "hard"?)',
-    '3: unknown restart condition "on_failure" has no effect (did you mean "on-failure"?)',
-    '3: unknown protocol "tpc" has no effect (did you mean "tcp"?)',
-  ]);
+test.each([
+  ['restart: unless_stopped', 'unknown restart policy "unless_stopped" (did you mean "unless-stopped"?)'],
+  ['ulimits: { nofiles: 64 }', 'unknown ulimit "nofiles" (did you mean "nofile"?)'],
+  ['ulimits: { nproc: { soft: 1, hart: 2 } }', 'unknown ulimit setting "hart" (did you mean "hard"?)'],
+  ['deploy: { restart_policy: { condition: on_failure } }', '(did you mean "on-failure"?)'],
+  ['ports: [{ target: 1, protocol: tpc }]', 'unknown protocol "tpc" (did you mean "tcp"?)'],
+  ['read_only: ture', 'read_only: Docker Compose accepts only true or false'],
+  ['pre_stop: [{ command: flush }]', 'pre_stop is not supported'],
+])('%s is rejected', (setting, message) => {
+  const valid = 'restart: "on-failure:3", ulimits: { nofile: { soft: 1, hard: 2 } }, ports: ["53/udp"]';
+  expect(read(`services: { c: { image: c, ${valid} } }`).warnings).toEqual([]);
+  expect(() => read(`services: { a: { image: a, ${setting} } }`)).toThrow(message);
 });

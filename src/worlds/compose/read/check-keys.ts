@@ -5,12 +5,20 @@ import type { Findings } from './findings.ts';
 import { type Data, type DataMap, entriesOf, isList, isMap, itemsOf, type Place } from './located.ts';
 import { type Keys, PROJECT, SERVICE, type Usage } from './specification.ts';
 
+const CONSEQUENCES = {
+  unenforced: 'a test does not enforce these limits, so it cannot find the failures that they cause',
+  ignored: 'these settings have no effect in a test',
+};
+
 /**
- * Rejects unknown keys and values of the wrong shape, and reports ignored keys in one warning. `services` are the
+ * Rejects unknown keys and values of the wrong shape, and warns of keys without effect. `services` are the
  * services selected to run.
  */
 export function checkKeys(project: DataMap, services: readonly DataMap[], findings: Findings): void {
-  const ignored = new Map<string, Place | undefined>();
+  const unused = {
+    ignored: new Map<string, Place | undefined>(),
+    unenforced: new Map<string, Place | undefined>(),
+  };
 
   const checkMap = (map: DataMap, keys: Keys, path: string, owner = path): void => {
     for (const [key, value, place] of entriesOf(map)) {
@@ -27,8 +35,8 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
 
   const check = (value: Data, usage: Usage, path: string, place: Place | undefined): void => {
     if (value === null || usage === 'checked' || usage === 'inert') return;
-    if (usage === 'ignored') {
-      if (!ignored.has(path)) ignored.set(path, place);
+    if (usage === 'ignored' || usage === 'unenforced') {
+      if (!unused[usage].has(path)) unused[usage].set(path, place);
     } else if (typeof usage === 'object') {
       if (isMap(value)) checkMap(value, usage, path);
       else if (isList(value) && !('*' in usage))
@@ -42,7 +50,7 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
         `${path}: expected a string, not a ${isList(value) ? 'list' : 'map'}; quote the value`,
       );
     } else if (usage === 'flag' && !/^(true|false|yes|no|on|off|y|n)$/i.test(String(value))) {
-      findings.warn(place, `${path}: Docker Compose accepts only true or false here`);
+      findings.refuse(place, `${path}: Docker Compose accepts only true or false here`);
     } else if (usage === 'text' && typeof value !== 'string') {
       findings.warn(place, `${path}: Docker Compose accepts only a string here; quote the value`);
     }
@@ -53,9 +61,10 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
     checkValues(service, findings);
   }
   checkMap(project, PROJECT, '', 'a compose file');
-  const listed = [...ignored].map(([path, place]) =>
-    place === undefined ? path : `${path} (${place.text})`,
-  );
-  if (listed.length > 0)
-    findings.warn(undefined, `these settings have no effect in a test: ${listed.join(', ')}`);
+  for (const usage of ['unenforced', 'ignored'] as const) {
+    const listed = [...unused[usage]].map(([path, place]) =>
+      place === undefined ? path : `${path} (${place.text})`,
+    );
+    if (listed.length > 0) findings.warn(undefined, `${CONSEQUENCES[usage]}: ${listed.join(', ')}`);
+  }
 }

@@ -7,12 +7,12 @@ const ULIMITS =
     ' ',
   );
 
-/** Warns about names in a service that Compose passes on unchecked, and that only the container engine would reject. */
+/** Rejects unknown names in a service. Compose passes them on unchecked, and only the container engine rejects them. */
 export function checkValues(service: DataMap, findings: Findings): void {
   const check = (what: string, name: string, known: readonly string[], place: Place | undefined): void => {
     if (name === '' || known.includes(name)) return;
     const hint = didYouMean(name, known) || `; use one of ${known.join(', ')}`;
-    findings.warn(place, `unknown ${what} ${JSON.stringify(name)} has no effect${hint}`);
+    findings.refuse(place, `unknown ${what} ${JSON.stringify(name)}${hint}`);
   };
   for (const [, value, place] of entriesAt(service, ['restart'])) {
     const policy = String(value).replace(/^on-failure:\d+$/, 'on-failure');

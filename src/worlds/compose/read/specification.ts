@@ -5,10 +5,12 @@
  * - `text`, `flag`, `value`: a string, a boolean or any scalar that is honoured
  * - `texts`: a scalar or a list of scalars that is honoured
  * - `checked`: `unsupported.ts` rejects the values that are not supported
+ * - `unenforced`: a limit on resources or privileges that has no effect, which a note reports
  * - `ignored`: has no effect, which a note reports
  * - `inert`: has no effect on running containers in Docker either
  */
-export type Usage = 'text' | 'flag' | 'value' | 'texts' | 'checked' | 'ignored' | 'inert' | Keys;
+export type Usage =
+  'text' | 'flag' | 'value' | 'texts' | 'checked' | 'unenforced' | 'ignored' | 'inert' | Keys;
 
 export interface Keys {
   readonly [key: string]: Usage;
@@ -38,7 +40,7 @@ const DEPLOY: Keys = {
   ...keysWith('ignored', 'endpoint_mode labels mode placement rollback_config update_config'),
   replicas: 'value',
   resources: {
-    limits: 'ignored',
+    limits: 'unenforced',
     reservations: { ...keysWith('ignored', 'cpus generic_resources memory'), devices: 'checked' },
   },
   restart_policy: { condition: 'text', max_attempts: 'value', ...keysWith('ignored', 'delay window') },
@@ -73,15 +75,18 @@ export const SERVICE: Keys = {
   ...keysWith(CONFIG_REFERENCE, 'configs secrets'),
   ...keysWith(
     'checked',
-    `credential_spec devices external_links gpus isolation models network_mode platform pre_start privileged
+    `credential_spec devices external_links gpus isolation models network_mode platform pre_start pre_stop privileged
     provider runtime ulimits use_api_socket volumes_from`,
   ),
   ...keysWith(
     'ignored',
-    `annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period
-    cpu_rt_runtime cpu_shares cpus cpuset develop device_cgroup_rules dns dns_opt dns_search domainname init ipc label_file labels
-    logging mac_address mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pid pids_limit
-    pre_stop pull_policy pull_refresh_after security_opt storage_opt userns_mode uts`,
+    `annotations attach cap_add cgroup cgroup_parent develop dns dns_opt dns_search domainname init ipc label_file labels logging
+    mac_address mem_reservation mem_swappiness oom_kill_disable oom_score_adj pid pull_policy pull_refresh_after userns_mode uts`,
+  ),
+  ...keysWith(
+    'unenforced',
+    `blkio_config cap_drop cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset
+    device_cgroup_rules mem_limit memswap_limit pids_limit security_opt storage_opt`,
   ),
   build: BUILD,
   depends_on: { '*': { condition: 'text', required: 'flag', restart: 'ignored' } },

@@ -51,6 +51,10 @@ const SUPPORT_CHECKS: Readonly<Record<string, SupportCheck>> = {
     isEmpty(value)
       ? undefined
       : 'pre_start is not supported; run each step as a service, and wait for it with service_completed_successfully',
+  pre_stop: (value) =>
+    isEmpty(value)
+      ? undefined
+      : 'pre_stop is not supported; to test the service without this hook, remove it in a second file with pre_stop: !reset null',
   volumes_from: (value) =>
     isEmpty(value) ? undefined : 'volumes_from is not supported; list the volumes under volumes:',
   external_links: (value) =>
