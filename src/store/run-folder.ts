@@ -8,6 +8,7 @@ import { newerVersionError, versionOf } from '../../histories/stored-version.ts'
 import { writeHistory } from '../../histories/write.ts';
 import { removeTree } from '../core/runtime/remove.ts';
 import { statUserPath } from '../core/runtime/stat-user-path.ts';
+import { isRejection } from '../core/spec/blind-spots.ts';
 import { formatSpec, isSameSpec } from '../core/spec/file/format.ts';
 import type { Inevitability } from '../core/spec/inevitability.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
@@ -217,12 +218,10 @@ function isSameRun(path: string, outcome: Outcome): boolean {
   return text !== undefined && isSameSpec(text, formatSpec(spec));
 }
 
-function resultOf({ valid, verdicts }: Partial<Pick<Outcome, 'valid' | 'verdicts'>>): string {
-  const failures = verdicts?.filter((verdict) => verdict.valid !== true);
-  return JSON.stringify([
-    valid,
-    failures?.map(({ checker, valid, anomalies }) => [checker, valid, anomalies]),
-  ]);
+/** Leaves out the rejections of blind spots, which `writeVerdict` may add after a run is stored. */
+function resultOf({ verdicts }: Partial<Pick<Outcome, 'verdicts'>>): string | undefined {
+  const failures = verdicts?.filter((verdict) => verdict.valid !== true && !isRejection(verdict));
+  return JSON.stringify(failures?.map(({ checker, valid, anomalies }) => [checker, valid, anomalies]));
 }
 
 function numbered(id: string, n: number): string {
@@ -243,14 +242,19 @@ function makeFolder(runs: string, id: string): { path: string; id: string } {
 }
 
 function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
-  const { valid, verdicts, beyond, endedBy, output, redactedFingerprint, ...others } = outcome;
-  const { fingerprint, platform, counts, replay, faults, servers, programs, files } = others;
+  const { fingerprint, redactedFingerprint, platform, counts, replay, faults, servers, programs, files } =
+    outcome;
   const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform, programs };
   const record: RunManifest = { id, fingerprint, ...versions, counts, replay, faults, servers };
-  writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));
+  writeVerdict(path, outcome);
   // A run that is stored again keeps the failure rate of its batch.
   const { rate } = JSON.parse(textIn(join(path, RUN_FILE)) ?? '{}') as Partial<RunManifest>;
   writeAtomically(join(path, RUN_FILE), asJson({ ...record, redactedFingerprint, files, rate }));
+}
+
+/** Writes or replaces the verdict of a run. */
+export function writeVerdict(path: string, { valid, beyond, endedBy, output, verdicts }: Outcome): void {
+  writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));
 }
 
 /** Adds to a finished run the failure rate of the runs that were started with it. */

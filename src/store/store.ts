@@ -35,6 +35,7 @@ import {
   sweepUnfinished,
   writeLogs,
   writeRate,
+  writeVerdict,
 } from './run-folder.ts';
 import { runId } from './run-id.ts';
 import { withStoreErrors } from './store-error.ts';
@@ -131,6 +132,11 @@ export class Store {
   /** Records, with a failed run, the failure rate of the runs that were started with it. */
   noteRate(id: string, rate: FailureRate): void {
     withStoreErrors(this.folder, () => writeRate(this.folderOf(id), rate));
+  }
+
+  /** Replaces the verdict of a stored run, once the other runs of its test are known. */
+  noteVerdict(id: string, outcome: Outcome): void {
+    withStoreErrors(this.folder, () => writeVerdict(this.folderOf(id), outcome));
   }
 
   /** The names of the stored campaigns. */

@@ -94,6 +94,16 @@ test('the history inside a stored run is checked as that run, unless flags choos
   expect([stored.code, (await momus('check', history, '--model', 'register')).code]).toEqual([0, 1]);
 });
 
+test('a run whose test did not verify what it declared stays unknown, and is stored once', async () => {
+  const idle = ['abd', '--seed', '1', '--time-limit', '100ms', '--nemesis', 'kill'];
+  const stored = await tested(...idle);
+  expect(stored.code).toBe(2);
+  await expectSameVerdict(stored);
+  await momus('test', ...idle, '--store', join(stored.run, '../..'));
+  expect(readdirSync(join(stored.run, '..'))).toHaveLength(1);
+  expect((await momus('show', stored.run)).code).toBe(2);
+});
+
 test('an edited history is judged again', async () => {
   const { run } = await tested('raft', '--seed', '1', '--time-limit', '1s');
   const file = join(run, 'history.jsonl');

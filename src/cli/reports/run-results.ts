@@ -1,5 +1,7 @@
 import { together } from '../../../checkers/compose.ts';
+import { printable } from '../../../histories/text/printable.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { isRejection } from '../../core/spec/blind-spots.ts';
 import { counted, stoppedAfter } from '../../core/text/counts.ts';
 import { type SiteVisits, trialsByKind } from '../../core/world/sites.ts';
 import { wrap } from '../../report/layout.ts';
@@ -7,6 +9,7 @@ import { serversText } from '../../report/servers.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
 import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
 import type { Store } from '../../store/store.ts';
+import { missingLogsIn } from '../../worlds/servers/kept-logs.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -65,10 +68,21 @@ export function noteRates(results: readonly RunResult[], store: Store): void {
   const judged = results.filter((result) => result.state === 'judged');
   const failures = judged.filter(({ outcome }) => outcome.valid === false);
   const rate = { failed: failures.length, runs: judged.length };
+  for (const { run } of failures) if (run !== undefined) unlessFull(() => store.noteRate(run, rate));
+}
+
+/** Stores the rejections that `acrossRuns` has added, so that `check` and `show` give the verdict of the test. */
+export function noteRejections(results: readonly RunResult[], store: Store): void {
+  for (const { run, outcome } of results.filter((result) => result.state === 'judged'))
+    if (run !== undefined && outcome.verdicts.some(isRejection))
+      unlessFull(() => store.noteVerdict(run, outcome));
+}
+
+/** If the disk is full, the note is lost, but the command still reports the verdict. */
+function unlessFull(note: () => void): void {
   try {
-    for (const { run } of failures) if (run !== undefined) store.noteRate(run, rate);
+    note();
   } catch (error) {
-    // If the disk is full, lose the rate but still report the verdict.
     if (!(error instanceof UsageError)) throw error;
   }
 }
@@ -81,6 +95,21 @@ export function warnOfLostRecords(results: readonly RunResult[], terminal: Termi
   if (lost[0] === undefined) return;
   const count = counted(lost.length, 'run');
   terminal.err(terminal.paintErr.yellow(`${count} could not be stored, but the verdict stands: ${lost[0]}`));
+}
+
+/** Warns of the paths in `logs(node)` that did not exist, for the first stored run that has any. */
+export function warnOfMissingLogs(
+  results: readonly RunResult[],
+  store: Store,
+  { err, paintErr }: Terminal,
+): void {
+  const missing = results
+    .values()
+    .flatMap((result) =>
+      result.state === 'judged' && result.run ? [missingLogsIn(store.folderOf(result.run))] : [],
+    )
+    .find((lines) => lines.length > 0);
+  for (const line of missing ?? []) err(paintErr.yellow(printable(line)));
 }
 
 /** Returns the exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. */

@@ -8,6 +8,7 @@ import type { NodeLocation, ProcessDeployment } from '../../core/world/process-d
 import type { Artifacts } from '../../core/world/world.ts';
 import { ClusterRun } from '../servers/cluster-run.ts';
 import { CommandProcesses } from '../servers/command-processes.ts';
+import { noteIfMissing } from '../servers/kept-logs.ts';
 import { prepareLocation } from './machine-location.ts';
 import { endServersLater, machineProcesses } from './machine-processes.ts';
 import { lineOf } from './reach/shell.ts';
@@ -113,7 +114,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
     return { counts: {} };
   }
 
-  /** Copies a server's log files and directories. Missing logs are ignored. */
+  /** Copies a server's log files and directories. */
   private async fetchLogs(location: NodeLocation): Promise<void> {
     const { remote, session } = this.hosts.host(location.id);
     for (const log of session.isDry ? [] : (this.deployment.logs?.(location) ?? [])) {
@@ -124,6 +125,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
       await execa(program, args, { stdin: 'ignore', buffer: false, timeout: scaledByLoad(LOG_TIMEOUT_MS) })
         .pipe('tar', unpack)
         .catch(() => {});
+      noteIfMissing(location, log, join(this.logs, location.id, basename(log)));
     }
   }
 }

@@ -19,9 +19,11 @@ import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import {
   endOfStopped,
   noteRates,
+  noteRejections,
   printJson,
   throwIfOnlyUsageErrors,
   warnOfLostRecords,
+  warnOfMissingLogs,
   worstExitCode,
 } from '../../reports/run-results.ts';
 import { writeSearchPage } from '../../reports/search-page.ts';
@@ -106,6 +108,7 @@ export async function runTests(
     const finished: FinishedTest[] = [];
     for (const [i, { resolved, seeds }] of tests.entries()) {
       const results = acrossRuns(await running[i]!);
+      noteRejections(results, store);
       const descriptions = descriptionsOf(
         resolved,
         store,
@@ -136,6 +139,7 @@ export async function runTests(
   const results = withFurther(finished.flatMap((test) => test.results));
   throwIfOnlyUsageErrors(results);
   warnOfLostRecords(results, terminal);
+  warnOfMissingLogs(results, store, terminal);
   // Record failure rates only for plain batches. Searches and --bail are biased towards failures.
   for (const [i, test] of finished.entries())
     if (test.seeds.length > 1 && !flags.explore && !flags.bail && !isSearch(runs[i]!))

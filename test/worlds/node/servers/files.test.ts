@@ -1,8 +1,10 @@
 // @module-tag slow
 // Which files leave a run in virtual time.
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { missingLogsIn } from '../../../../src/worlds/servers/kept-logs.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { TRACING } from '../../../suite/requirements.ts';
 import { keyValueSystem } from './key-value.ts';
@@ -20,7 +22,8 @@ for (const world of ['sim', 'virtual'] as const)
     const folder = temporary(world);
     await runServers(keyValueSystem({ onWrite, more }), '', { ...SHORT, world }, { folder });
     const logs = join(folder, 'logs/n1');
-    expect(readdirSync(logs).sort()).toEqual(['2-server.log', 'profiles', 'server.log']);
+    expect(readdirSync(logs).sort()).toEqual(['2-server.log', 'missing-logs.txt', 'profiles', 'server.log']);
+    expect(missingLogsIn(folder)[0]).toMatch(/^logs\(n1\) names \S+\/missing, which was missing/);
     expect([...readFileSync(join(logs, 'profiles/cpu'))]).toEqual([0, 255]);
     expect(readFileSync(join(logs, '2-server.log'), 'utf8')).toBe('a log');
   });
