@@ -9,15 +9,17 @@ import { cpuSeconds, isWanted } from './measuring.ts';
 
 const SHORT = 30 * SECOND;
 
-/** Runs each workload on one algorithm that serves it, without faults, for 30 s and for ten times as long. */
+/** Runs each workload on each algorithm that serves it, without faults, for 30 s and for ten times as long. */
 export async function benchWorkloadGrowth(print: (line: string) => void): Promise<void> {
   const algorithms = Object.values(registry.systems).filter(
     (system) => system.lecture !== 'real servers' && worldsOf(system)[0] === 'sim',
   );
-  for (const workload of Object.keys(registry.workloads)) {
-    const system = algorithms.findLast(({ serves }) => workload in serves)?.name;
+  const pairs = algorithms.flatMap(({ name, serves }) =>
+    Object.keys(serves).map((workload) => [name, workload] as const),
+  );
+  for (const [system, workload] of pairs) {
     const what = `duration, ${workload} on ${system}`;
-    if (system === undefined || !isWanted(what)) continue;
+    if (!isWanted(what)) continue;
     // The first run compiles the code.
     await costsOf(system, workload, SHORT);
     const [short, long] = [

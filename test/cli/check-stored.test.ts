@@ -67,7 +67,7 @@ test.each(SYSTEMS)('a stored run of %s on %s gets the verdict of its test', asyn
 });
 
 const RELEASES = join(ROOT, 'test/releases/stores');
-const VERSIONS = readdirSync(RELEASES);
+const VERSIONS = readdirSync(RELEASES).sort(new Intl.Collator('en', { numeric: true }).compare);
 
 // Later stores repeat the runs of earlier ones, so each commit checks the first and the last.
 for (const [i, release] of VERSIONS.entries())
@@ -125,7 +125,7 @@ test('a run that was cut short is no pass', async () => {
 });
 
 test('the stored verdict counts where the system cannot be loaded', async () => {
-  const { run } = await tested('raft', '--seed', '1', '--time-limit', '1s');
+  const { run } = await tested('raft', '--seed', '1', '--time-limit', '1s', '--accept', 'no-fault=short');
   const file = join(run, 'spec.yaml');
   writeFileSync(file, readFileSync(file, 'utf8').replace('system: raft', 'system: ./gone.mjs'));
   const { code, err } = await momus('check', run);

@@ -68,10 +68,10 @@ test('two that compare both take what is later', () => {
   bench.receive('n2', rumor(5, 'a'));
   bench.sync();
   bench.take();
-  bench.receive('n3', { type: 'digest', stamps: { x: { n: 3, writer: 'n3' } }, answer: true });
+  bench.receive('n3', { type: 'digest', stamps: { all: { x: { n: 3, writer: 'n3' } } }, answer: true });
   expect(bench.take()).toMatchObject([
     { to: 'n3', message: { type: 'versions', versions: [version(5, 'a')] } },
-    { to: 'n3', message: { type: 'digest', stamps: { x: { n: 5 } }, answer: false } },
+    { to: 'n3', message: { type: 'digest', stamps: { all: { x: { n: 5 } } }, answer: false } },
   ]);
   bench.receive('n3', { type: 'versions', versions: [version(7, 'b', 'n3')] });
   bench.sync();

@@ -1,4 +1,5 @@
 import type { NodeId } from '../faults/fault.ts';
+import { fnv1a } from './fnv1a.ts';
 
 /**
  * A statement with a simulated digital signature. The signature is a plain hash, with no cryptography. It is still
@@ -43,11 +44,5 @@ function isSigned(message: unknown): message is Signed<unknown> {
 /** A 64-bit hash of the signer and the statement, made of two 32-bit FNV-1a hashes with different seeds. */
 function signatureOf(by: unknown, statement: unknown): string {
   const text = `${by}\n${JSON.stringify(statement)}`;
-  return fnv1a(text, 0x811c9dc5) + fnv1a(text, 0x1b873593);
-}
-
-function fnv1a(text: string, seed: number): string {
-  let hash = seed;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return (hash >>> 0).toString(16).padStart(8, '0');
+  return [fnv1a(text), fnv1a(text, 0x1b873593)].map((hash) => hash.toString(16).padStart(8, '0')).join('');
 }

@@ -4,14 +4,14 @@ import type { DiskError, NodeContext, NodeProgram, RequestId } from '../../../co
 import { OutputCommit } from '../shared/output-commit.ts';
 import { readRecords } from '../shared/record-file.ts';
 import type { Query } from '../shared/request-client.ts';
-import { type KeyedVersion, type Stamps, Versions } from '../shared/versions.ts';
+import { type Digest, type KeyedVersion, Versions } from '../shared/versions.ts';
 
 export type Message =
   | { readonly type: 'rumor'; readonly version: KeyedVersion }
   /** Versions that the receiver's digest lacked. */
   | { readonly type: 'versions'; readonly versions: readonly KeyedVersion[] }
   /** The sender's digest. The receiver responds with its newer versions, and also with its own digest if `answer` is true. */
-  | { readonly type: 'digest'; readonly stamps: Stamps; readonly answer: boolean };
+  | { readonly type: 'digest'; readonly stamps: Digest; readonly answer: boolean };
 
 export interface EventualOptions {
   readonly bugs: ReadonlySet<string>;

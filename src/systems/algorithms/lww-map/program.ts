@@ -2,24 +2,14 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { DiskError, NodeContext, NodeProgram, RequestId } from '../../../core/world/node-program.ts';
 import { appendRecord, readRecords, replaceRecords } from '../shared/record-file.ts';
 import type { Query } from '../shared/request-client.ts';
-
-/** The time and node of a write. The later time wins, and the greater node id breaks ties. */
-interface Stamp {
-  readonly time: number;
-  readonly node: NodeId;
-}
-
-interface Entry {
-  readonly key: string;
-  readonly value: unknown;
-  readonly stamp: Stamp;
-}
+import { isLater } from '../shared/timestamp.ts';
+import { type Digest, type KeyedVersion as Entry, Versions } from '../shared/versions.ts';
 
 type Message =
   /** Entries that were just written, or that the receiver's digest lacked. */
   | { readonly type: 'entries'; readonly entries: readonly Entry[] }
   /** The sender's digest. The receiver responds with its newer entries, and also with its own digest if `answer` is true. */
-  | { readonly type: 'digest'; readonly stamps: Readonly<Record<string, Stamp>>; readonly answer: boolean };
+  | { readonly type: 'digest'; readonly stamps: Digest; readonly answer: boolean };
 
 /** An entry that awaits a sync. It stays invisible until it is durable, because a crash could otherwise undo it. */
 interface UnsyncedEntry {
@@ -40,7 +30,7 @@ const FILE = 'entries';
 export class LwwMapNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: LwwMapOptions;
-  private readonly entries = new Map<string, Entry>();
+  private readonly entries = new Versions();
   /** Lamport's logical clock (1978): at least as large as any time that this node has seen. */
   private clock = 0;
   private ready = false;
@@ -55,7 +45,7 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
   onStart(): void {
     const { disk } = this.context;
     for (const entry of readRecords<Entry>(this.context, FILE)) this.merge(entry);
-    replaceRecords(disk, FILE, [...this.entries.values()]);
+    replaceRecords(disk, FILE, this.entries.all());
     disk.sync('start');
   }
 
@@ -64,10 +54,12 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
     if (!this.ready) {
       this.context.reply(request, { type: 'fail', error: 'starting' });
     } else if (f === 'write') {
-      const stamp = { time: this.nextTime(), node: this.context.id };
-      this.store({ entry: { key: name, value, stamp }, request });
+      // The bug: without a tie-breaker each node keeps the write that arrived first, which differs between nodes.
+      const writer = this.options.bugs.has('merge-not-commutative') ? '' : this.context.id;
+      const ts = { n: this.nextTime(), writer };
+      this.store({ entry: { key: name, value, ts }, request });
     } else {
-      this.context.reply(request, { type: 'ok', value: this.entries.get(name)?.value ?? null });
+      this.context.reply(request, { type: 'ok', value: this.entries.get(name).value ?? null });
     }
   }
 
@@ -75,14 +67,11 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
     if (!this.ready) return;
     if (message.type === 'entries') {
       for (const entry of message.entries) {
-        this.clock = Math.max(this.clock, entry.stamp.time);
-        if (this.wins(entry)) this.store({ entry, request: null });
+        this.clock = Math.max(this.clock, entry.ts.n);
+        if (isLater(entry.ts, this.entries.get(entry.key).ts)) this.store({ entry, request: null });
       }
     } else {
-      const newer = [...this.entries.values()].filter((local) => {
-        const remote = message.stamps[local.key];
-        return remote === undefined || this.isLater(local.stamp, remote);
-      });
+      const newer = this.entries.laterThan(message.stamps);
       if (newer.length > 0) this.context.send(from, { type: 'entries', entries: newer });
       if (message.answer) this.context.send(from, this.digest(false));
     }
@@ -123,20 +112,9 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
     return ++this.clock;
   }
 
-  private wins(entry: Entry): boolean {
-    const local = this.entries.get(entry.key);
-    return local === undefined || this.isLater(entry.stamp, local.stamp);
-  }
-
-  private isLater(a: Stamp, b: Stamp): boolean {
-    if (a.time !== b.time) return a.time > b.time;
-    // The bug: without a tie-breaker each node keeps the write that arrived first, which differs between nodes.
-    return !this.options.bugs.has('merge-not-commutative') && a.node > b.node;
-  }
-
   private merge(entry: Entry): void {
-    this.clock = Math.max(this.clock, entry.stamp.time);
-    if (this.wins(entry)) this.entries.set(entry.key, entry);
+    this.clock = Math.max(this.clock, entry.ts.n);
+    this.entries.keep(entry);
   }
 
   private store(incoming: UnsyncedEntry): void {
@@ -153,8 +131,7 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
   }
 
   private digest(answer: boolean): Message {
-    const stamps = Object.fromEntries([...this.entries.values()].map(({ key, stamp }) => [key, stamp]));
-    return { type: 'digest', stamps, answer };
+    return { type: 'digest', stamps: this.entries.stamps(), answer };
   }
 
   private scheduleGossip(): void {

@@ -1,4 +1,4 @@
-import type { KeyedVersion, Stamps, Version } from '../shared/versions.ts';
+import type { Digest, KeyedVersion, Version } from '../shared/versions.ts';
 
 /** Messages between nodes. `op` is the id of the operation that a message belongs to. */
 export type Message =
@@ -9,4 +9,4 @@ export type Message =
   /** Newer versions from read repair or anti-entropy. They are not acknowledged. */
   | { readonly type: 'versions'; readonly versions: readonly KeyedVersion[] }
   /** The sender's digest. The receiver responds with its newer versions, and also with its own digest if `answer` is true. */
-  | { readonly type: 'digest'; readonly stamps: Stamps; readonly answer: boolean };
+  | { readonly type: 'digest'; readonly stamps: Digest; readonly answer: boolean };

@@ -16,7 +16,8 @@ const GOSSIP = 'gossip';
 export class QuorumNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: QuorumOptions;
-  private readonly versions = new Versions();
+  /** A range is named by the list of its replicas. */
+  private readonly versions = new Versions((key) => this.coordinator.replicasOf(key).join());
   private readonly output: OutputCommit<Message>;
   private readonly coordinator: Coordinator;
 
@@ -56,8 +57,7 @@ export class QuorumNode implements NodeProgram<Message, Query> {
         for (const version of message.versions) this.store(version);
         break;
       case 'digest': {
-        const newer = this.versions.laterThan(message.stamps);
-        const versions = newer.filter(({ key }) => this.coordinator.replicasOf(key).includes(from));
+        const versions = this.versions.laterThan(message.stamps, (range) => range.split(',').includes(from));
         if (versions.length > 0) this.output.send(from, { type: 'versions', versions });
         if (message.answer) this.output.send(from, this.digest(false));
         break;

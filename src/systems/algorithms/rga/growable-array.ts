@@ -11,16 +11,26 @@ export type Edit =
   | { readonly kind: 'insert'; readonly behind: Id | null; readonly id: Id; readonly element: unknown }
   | { readonly kind: 'delete'; readonly id: Id };
 
-interface Entry {
+/** A place in the doubly linked list of elements and tombstones. The head of the list has no element. */
+interface Link {
+  previous?: Link;
+  next?: Entry | undefined;
+  isDeleted: boolean;
+}
+
+interface Entry extends Link {
   readonly id: Id;
   readonly element: unknown;
-  isDeleted: boolean;
+  previous: Link;
 }
 
 /** A replicated growable array (Roh et al. 2011, §4.2). */
 export class GrowableArray implements OperationBased<Edit> {
   private readonly bugs: ReadonlySet<string>;
-  private readonly entries: Entry[] = [];
+  private readonly head: Link = { isDeleted: false };
+  private readonly byId = new Map<string, Entry>();
+  /** The entries that are not deleted, in order. Edits need not scan the tombstones, which accumulate. */
+  private readonly visible: Entry[] = [];
   /** Lamport clock: the highest time among the known ids. */
   private clock = 0;
   /** The element that was deleted last. */
@@ -31,7 +41,7 @@ export class GrowableArray implements OperationBased<Edit> {
   }
 
   prepare({ f, value, origin }: Pick<Update, 'f' | 'value' | 'origin'>): Edit | Refusal {
-    const visible = this.visible();
+    const { visible } = this;
     const { at, element } = value as { readonly at: number; readonly element?: unknown };
     if (f === 'insert') {
       const behind = at === 0 || visible.length === 0 ? null : visible[Math.min(at, visible.length) - 1]!.id;
@@ -47,7 +57,7 @@ export class GrowableArray implements OperationBased<Edit> {
   }
 
   query(): unknown[] {
-    return this.visible().map(({ element }) => element);
+    return this.visible.map(({ element }) => element);
   }
 
   answer(edit: Edit): Readonly<Record<string, unknown>> {
@@ -62,29 +72,33 @@ export class GrowableArray implements OperationBased<Edit> {
 
   private insert({ behind, id, element }: Edit & { readonly kind: 'insert' }): void {
     this.clock = Math.max(this.clock, id.n);
-    if (this.indexOf(id) >= 0) return;
-    let index = behind === null ? 0 : this.indexOf(behind) + 1;
+    if (this.byId.has(nameOf(id))) return;
+    let previous: Link = (behind && this.byId.get(nameOf(behind))) ?? this.head;
     // Skip the concurrent inserts at this position that have greater ids (Roh et al. 2011, algorithm 8).
     if (!this.bugs.has('siblings-unordered'))
-      while (index < this.entries.length && isLater(this.entries[index]!.id, id)) index++;
-    this.entries.splice(index, 0, { id, element, isDeleted: false });
+      while (previous.next && isLater(previous.next.id, id)) previous = previous.next;
+    const entry = { id, element, isDeleted: false, previous, next: previous.next };
+    if (previous.next) previous.next.previous = entry;
+    previous.next = entry;
+    this.byId.set(nameOf(id), entry);
+    while (previous.isDeleted) previous = previous.previous!;
+    this.visible.splice(this.visible.indexOf(previous as Entry) + 1, 0, entry);
   }
 
   private delete(id: Id): void {
-    const index = this.indexOf(id);
-    if (index < 0) return;
-    const entry = this.entries[index]!;
+    const entry = this.byId.get(nameOf(id));
+    if (entry === undefined) return;
+    if (!entry.isDeleted) this.visible.splice(this.visible.indexOf(entry), 1);
     entry.isDeleted = true;
     this.lastDeleted = entry.element;
+    if (!this.bugs.has('tombstones-collected')) return;
     // The bug: another replica may concurrently insert after this element, and needs its tombstone.
-    if (this.bugs.has('tombstones-collected')) this.entries.splice(index, 1);
+    entry.previous.next = entry.next;
+    if (entry.next) entry.next.previous = entry.previous;
+    this.byId.delete(nameOf(id));
   }
+}
 
-  private indexOf({ n, writer }: Id): number {
-    return this.entries.findIndex(({ id }) => id.n === n && id.writer === writer);
-  }
-
-  private visible(): Entry[] {
-    return this.entries.filter(({ isDeleted }) => !isDeleted);
-  }
+function nameOf({ n, writer }: Id): string {
+  return `${n} ${writer}`;
 }

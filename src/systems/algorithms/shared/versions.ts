@@ -1,3 +1,4 @@
+import { laterKeys, type Stamps, withStamp } from './stamps.ts';
 import { isLater, NEVER, type Timestamp } from './timestamp.ts';
 
 /** A value with the timestamp of its write. */
@@ -10,8 +11,8 @@ export interface KeyedVersion extends Version {
   readonly key: string;
 }
 
-/** A replica's digest: the timestamp of each key. */
-export type Stamps = Readonly<Record<string, Timestamp>>;
+/** The timestamps of a replica's keys, by key range. */
+export type Digest = Readonly<Record<string, Stamps>>;
 
 /** The version of a key that was never written. */
 export const NO_VERSION: Version = { ts: NEVER, value: null };
@@ -19,6 +20,16 @@ export const NO_VERSION: Version = { ts: NEVER, value: null };
 /** A replica's registers: the latest known version of each key. */
 export class Versions {
   private readonly byKey = new Map<string, KeyedVersion>();
+  /** The position of each key in the order of `byKey`. */
+  private readonly positions = new Map<string, number>();
+  private added = 0;
+  private digest: Digest = {};
+  private readonly rangeOf: (key: string) => string;
+
+  /** Keys that different replicas store need different ranges, or else no two digests would agree. */
+  constructor(rangeOf: (key: string) => string = () => 'all') {
+    this.rangeOf = rangeOf;
+  }
 
   get(key: string): Version {
     return this.byKey.get(key) ?? NO_VERSION;
@@ -27,24 +38,35 @@ export class Versions {
   /** Stores a version if it is later than the key's current version. Returns true if it was stored. */
   keep(version: KeyedVersion): boolean {
     if (!isLater(version.ts, this.get(version.key).ts)) return false;
+    if (!this.byKey.has(version.key)) this.positions.set(version.key, this.added++);
     this.byKey.set(version.key, version);
+    this.stamp(version.key, version.ts);
     return true;
   }
 
   forget(key: string): void {
     this.byKey.delete(key);
+    this.stamp(key, NEVER);
   }
 
   all(): KeyedVersion[] {
     return [...this.byKey.values()];
   }
 
-  stamps(): Stamps {
-    return Object.fromEntries(this.all().map(({ key, ts }) => [key, ts]));
+  stamps(): Digest {
+    return this.digest;
   }
 
-  /** The versions that a replica with these stamps lacks. */
-  laterThan(stamps: Stamps): KeyedVersion[] {
-    return this.all().filter(({ key, ts }) => isLater(ts, stamps[key] ?? NEVER));
+  /** The versions that a replica with this digest lacks, in the ranges that it stores. */
+  laterThan(remote: Digest, stores: (range: string) => boolean = () => true): KeyedVersion[] {
+    return Object.entries(this.digest)
+      .flatMap(([range, stamps]) => (stores(range) ? laterKeys(stamps, remote[range] ?? {}) : []))
+      .sort((a, b) => this.positions.get(a)! - this.positions.get(b)!)
+      .map((key) => this.byKey.get(key)!);
+  }
+
+  private stamp(key: string, ts: Timestamp): void {
+    const range = this.rangeOf(key);
+    this.digest = { ...this.digest, [range]: withStamp(this.digest[range] ?? {}, key, ts) };
   }
 }

@@ -6,7 +6,7 @@ import type { Bug, System } from '../../../../core/world/system.ts';
 import { OutputCommit } from '../output-commit.ts';
 import { readRecords } from '../record-file.ts';
 import { type Query, requestClient } from '../request-client.ts';
-import { covers, merge, type Vector } from '../vector.ts';
+import { covers, EMPTY_VECTOR, merge, type Vector } from '../vector.ts';
 import type { Update } from './update.ts';
 
 /**
@@ -19,6 +19,11 @@ export interface StateBased<S> {
   update(state: S, update: Update): S;
   merge(local: S, remote: S): S;
   query(state: S, key: string): unknown;
+  /**
+   * For a state that grows with each update: the part of it that a replica with these updates lacks (a delta; Almeida, Shoker and
+   * Baquero 2018). It is merged only into such a replica.
+   */
+  delta?: ((state: S, known: Vector) => S) | undefined;
 }
 
 /** A replica's state, and the version vector of the updates that it includes. */
@@ -29,6 +34,8 @@ interface Payload<S> {
 
 interface Gossip<S> {
   readonly payload: Payload<S>;
+  /** The updates that the receiver must have, because the state is a delta that leaves them out. */
+  readonly base: Vector;
   /** Whether the receiver should respond with its own state. */
   readonly answer: boolean;
 }
@@ -36,7 +43,7 @@ interface Gossip<S> {
 const FILE = 'state';
 
 /**
- * A replica of a state-based CRDT. It periodically sends its whole state to a random peer (Shapiro et al. 2011, §2.2,
+ * A replica of a state-based CRDT. It periodically sends its state, or a delta, to a random peer (Shapiro et al. 2011, §2.2,
  * algorithm 1).
  */
 export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
@@ -45,6 +52,8 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
   private readonly gossipInterval: Nanos;
   private readonly output: OutputCommit<Gossip<S>>;
   private payload: Payload<S>;
+  /** The updates that each peer last reported. */
+  private readonly known: Record<NodeId, Vector> = {};
 
   constructor(context: NodeContext<Gossip<S>>, object: StateBased<S>, gossip: Nanos) {
     this.context = context;
@@ -55,7 +64,9 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
   }
 
   onStart(): void {
-    this.persist(readRecords<Payload<S>>(this.context, FILE)[0] ?? this.payload);
+    const [whole = this.payload, ...deltas] = readRecords<Payload<S>>(this.context, FILE);
+    this.payload = deltas.reduce((payload, delta) => this.merged(payload, delta), whole);
+    this.output.restart([this.payload]);
     this.scheduleGossip();
   }
 
@@ -75,22 +86,21 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
     this.output.reply(request, { type: 'ok', value: { update: `${origin}:${number}`, saw: updates } });
   }
 
-  onMessage(from: NodeId, { payload, answer }: Gossip<S>): void {
-    const { state, updates } = this.payload;
-    const isNew = !covers(updates, payload.updates);
-    const merged = {
-      state: this.object.merge(state, payload.state),
-      updates: merge(updates, payload.updates),
-    };
-    if (isNew) this.persist(merged);
-    else this.payload = merged;
-    if (answer) this.output.send(from, { payload: this.payload, answer: false });
+  onMessage(from: NodeId, { payload, base, answer }: Gossip<S>): void {
+    const { updates } = this.payload;
+    this.known[from] = payload.updates;
+    if (covers(updates, base)) {
+      const merged = this.merged(this.payload, payload);
+      if (covers(updates, payload.updates)) this.payload = merged;
+      else this.persist(merged);
+    }
+    if (answer) this.gossip(from, false);
   }
 
   onTimer(): void {
     this.scheduleGossip();
     const { peers, random } = this.context;
-    if (peers.length > 0) this.output.send(random.pick(peers), { payload: this.payload, answer: true });
+    if (peers.length > 0) this.gossip(random.pick(peers), true);
   }
 
   onSynced(_tag: string, error?: DiskError): void {
@@ -99,8 +109,27 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
 
   /** Adopts and persists a state. Output is held back until that state is durable. */
   private persist(payload: Payload<S>): void {
+    const { updates } = this.payload;
     this.payload = payload;
-    this.output.restart([payload]);
+    if (this.object.delta === undefined) this.output.restart([payload]);
+    else this.output.record(this.since(updates));
+  }
+
+  private gossip(to: NodeId, answer: boolean): void {
+    const base = (this.object.delta && this.known[to]) ?? EMPTY_VECTOR;
+    this.output.send(to, { payload: this.since(base), base, answer });
+  }
+
+  private since(known: Vector): Payload<S> {
+    const { state, updates } = this.payload;
+    return { state: this.object.delta?.(state, known) ?? state, updates };
+  }
+
+  private merged(local: Payload<S>, remote: Payload<S>): Payload<S> {
+    return {
+      state: this.object.merge(local.state, remote.state),
+      updates: merge(local.updates, remote.updates),
+    };
   }
 
   private scheduleGossip(): void {
@@ -137,7 +166,7 @@ export function stateBasedSystem<S>({ how, sources, object, ...rest }: StateBase
     lecture: 'case studies',
     how: [
       ...how,
-      'Each replica periodically sends its whole state to a peer, which merges it into its own state. The merge is a least upper bound, so lost, duplicated and reordered messages are harmless: replicas that have received the same updates, by any route, have the same state.',
+      'Each replica periodically sends its state to a peer, which merges it into its own state. The merge is a least upper bound, so lost, duplicated and reordered messages are harmless: replicas that have received the same updates, by any route, have the same state.',
     ],
     sources: [SHAPIRO, ...sources],
     assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
