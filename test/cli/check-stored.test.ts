@@ -125,7 +125,7 @@ test('a run that was cut short is no pass', async () => {
 });
 
 test('the stored verdict counts where the system cannot be loaded', async () => {
-  const { run } = await tested('raft', '--seed', '1', '--time-limit', '1s', '--accept', 'no-fault=short');
+  const { run } = await tested('raft', '--seed', '1', '--time-limit', '1s', '--nemesis', 'none');
   const file = join(run, 'spec.yaml');
   writeFileSync(file, readFileSync(file, 'utf8').replace('system: raft', 'system: ./gone.mjs'));
   const { code, err } = await momus('check', run);

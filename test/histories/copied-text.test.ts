@@ -24,12 +24,12 @@ test.each(Object.entries(FILES))('%s may have a title, a fence, and other line e
   for (const copied of [blank + text, `\`\`\`edn\n${text}\`\`\`\n`]) {
     expect(await read(copied, name), copied).toEqual({
       events: 2,
-      warnings: expect.stringContaining('ignored'),
+      warnings: expect.stringContaining('the history begins at line'),
     });
   }
   for (const end of ['\r', '\r\n'])
     expect((await read(text.replaceAll('\n', end), name)).events, end).toBe(2);
-  expect((await read(text, name)).warnings).not.toContain('ignored');
+  expect((await read(text, name)).warnings).not.toContain('the history begins at line');
 });
 
 test('a first event that is damaged is no title', async () => {
