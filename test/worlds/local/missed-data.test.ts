@@ -7,13 +7,13 @@ import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { keyValueSystem } from '../node/servers/key-value.ts';
 import { count, REAL, realRun } from './real-run.ts';
 
-/** The server keeps its data in `directory`, and a log of messages in its data directory. */
+/** The server keeps its data in `directory`, and a log of messages in its data directory, which its start script prints. */
 async function outcomeWith(directory: 'data' | 'home') {
   const system = keyValueSystem({
     onWrite: "fs.fsyncSync(file); fs.appendFileSync(process.env.MESSAGES, 'a write')",
     more: `keepsSetUp: true, startsWithin: 60e9, processes: (node) => [{
       name: 'server',
-      command: ['node', fileURLToPath(new URL('server.cjs', import.meta.url))],
+      command: ['sh', '-c', ': >> $MESSAGES; sync $MESSAGES $(dirname $MESSAGES); tail -n 1 $MESSAGES; exec node $0', fileURLToPath(new URL('server.cjs', import.meta.url))],
       env: { DATA: node.${directory}, MESSAGES: node.data + '/messages' },
     }],`,
   });

@@ -82,6 +82,8 @@ export interface Request {
   readonly node: number;
   readonly uid: number;
   readonly gid: number;
+  /** The calling thread. */
+  readonly pid: number;
   readonly body: Buffer;
 }
 
@@ -92,6 +94,7 @@ export function decodeRequest(bytes: Buffer): Request {
     node: u64(bytes, 16),
     uid: bytes.readUInt32LE(24),
     gid: bytes.readUInt32LE(28),
+    pid: bytes.readUInt32LE(32),
     body: bytes.subarray(IN_HEADER, bytes.readUInt32LE(0)),
   };
 }

@@ -1,4 +1,4 @@
-import { constants, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type Entry,
@@ -92,7 +92,7 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     const mode = S_IFREG | (request.body.readUInt32LE(4) & 0o7777);
     const inode = create(service, request, name!, mode);
     inode.data!.handles++;
-    noteOpen(service.disk, inode, request.body);
+    noteOpen(service.disk, inode, request);
     const length = replyWithEntry(inode, out, at);
     return length + putOpen(out, at + length, service.nextHandle++);
   },
@@ -128,10 +128,10 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     disk.rename([{ kind: 'add', directory: parent, name: name!, inode }]);
     return replyWithEntry(inode, out, at);
   },
-  [OPCODE.FUSE_OPEN](service, { node, body }, out, at) {
-    const inode = inodeById(service.disk, node);
+  [OPCODE.FUSE_OPEN](service, request, out, at) {
+    const inode = inodeById(service.disk, request.node);
     if (inode.data !== null) inode.data.handles++;
-    noteOpen(service.disk, inode, body);
+    noteOpen(service.disk, inode, request);
     return putOpen(out, at, service.nextHandle++);
   },
   [OPCODE.FUSE_RELEASE]({ disk }, { node }) {
@@ -292,9 +292,8 @@ function rename(
 }
 
 /** The request for an open or a creation begins with the flags of `open`. */
-function noteOpen(disk: VolatileDisk, inode: Inode, request: Buffer): void {
-  const isWriteOnly = (request.readUInt32LE(0) & constants.O_WRONLY) !== 0;
-  disk.revisits.note(() => disk.pathOf(inode), isWriteOnly ? 'write' : 'read');
+function noteOpen(disk: VolatileDisk, inode: Inode, { body, pid }: Request): void {
+  disk.revisits.noteOpen(() => disk.pathOf(inode), body.readUInt32LE(0), pid);
 }
 
 const S_ISGID = 0o2000;

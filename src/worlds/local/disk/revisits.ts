@@ -1,3 +1,5 @@
+import { constants, readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
 import type { Revisit } from '../../../../histories/revisit-events.ts';
 import { isRuntimeFile } from '../../../core/faults/storage/runtime-files.ts';
 
@@ -8,6 +10,8 @@ const MAX_REPORTS = 100;
 export class Revisits {
   private readonly files = new Set<string>();
   private readonly reported = new Set<string>();
+  /** The programs that have opened a file for writing. */
+  private readonly writers = new Set<string>();
   private readonly report: (revisit: Revisit) => void;
   private hasRead = false;
 
@@ -18,6 +22,14 @@ export class Revisits {
   /** Adds the written files of a disk that loses power. */
   add(files: readonly string[]): void {
     for (const file of files) if (!isRuntimeFile(file)) this.files.add(file);
+  }
+
+  /** A program that never writes to the disk does not own the data: it may be a `tail` of the log in a start script. */
+  noteOpen(pathOf: () => string, flags: number, pid: number): void {
+    if (this.hasRead) return;
+    const program = programOf(pid);
+    if (flags & (constants.O_WRONLY | constants.O_RDWR)) this.writers.add(program);
+    if (this.writers.has(program)) this.note(pathOf, flags & constants.O_WRONLY ? 'write' : 'read');
   }
 
   /** `pathOf` is called only while the answer matters. */
@@ -32,5 +44,14 @@ export class Revisits {
     this.reported.add(key);
     this.hasRead = access === 'read';
     this.report({ file, access });
+  }
+}
+
+/** The name of a thread's executable, which is the same in both versions of an upgrade. Empty if the thread has ended or hides it. */
+function programOf(pid: number): string {
+  try {
+    return basename(readlinkSync(`/proc/${pid}/exe`));
+  } catch {
+    return '';
   }
 }
