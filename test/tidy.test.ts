@@ -8,7 +8,19 @@ const SOURCES = sourceFiles(...PARTS);
 const ALL = [...SOURCES, ...sourceFiles('bench', 'catalogue', 'test', 'scripts')];
 
 /** The directories of `src`, lowest layer first. A layer imports only the layers before it. */
-const LAYERS = ['core', 'worlds', 'systems', 'store', 'report', 'run', 'search', 'debug', 'test-api', 'cli'];
+const LAYERS = [
+  'core',
+  'worlds',
+  'systems',
+  'store',
+  'report',
+  'run',
+  'findings',
+  'search',
+  'debug',
+  'test-api',
+  'cli',
+];
 
 const BASICS = ['faults', 'world', 'errors', 'text', 'runtime', 'protocols'].map(
   (name) => `src/core/${name}`,

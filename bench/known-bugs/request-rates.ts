@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '../../src/core/runtime/remove.ts';
 import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
-import type { RunSummary } from '../../src/search/campaign/chunk.ts';
+import type { RunSummary } from '../../src/findings/run-summary.ts';
 import { ROOT } from '../as-user.ts';
 import { linesIn, search } from './search.ts';
 

@@ -9,7 +9,7 @@ import { withoutGuarantee } from '../../checkers/glossary/guarantees.ts';
 import type { Verification } from '../../histories/compared-operations.ts';
 import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
-import type { RunSummary } from '../../src/search/campaign/chunk.ts';
+import type { RunSummary } from '../../src/findings/run-summary.ts';
 import { LEARNED } from '../../src/store/learned-file.ts';
 import { SiteFile, type StoredSite } from '../../src/store/site-file.ts';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';

@@ -16,13 +16,13 @@ import {
 import { Semaphore } from '../run/pool/semaphore.ts';
 import { registryWith } from '../run/user-files/registry-with.ts';
 import { Store } from '../store/store.ts';
-import type { NativeOptions } from './campaign/native/protocol.ts';
-import type { NativeSearch } from './campaign/native/search.ts';
 import { findCrash } from './crash-points/find-crash.ts';
 import type { Focus } from './crash-points/focus.ts';
 import { explore } from './explore/explore.ts';
 import { findRaces } from './interleave/find-races.ts';
 import { isInterleaveSearch, rankOf } from './interleave/search.ts';
+import type { NativeOptions } from './native/protocol.ts';
+import type { NativeSearch } from './native/search.ts';
 import { keepUnconfirmed, withVerdict } from './results.ts';
 import type { SearchEnd, SearchHost, SearchResult } from './search.ts';
 
@@ -118,7 +118,7 @@ export class Driver {
   private searchNatively(runs: TestRuns, options: NativeOptions): Promise<SearchResult[]> {
     const { pool } = this;
     return pool.withWorker(async (run) => {
-      const { NativeSearch } = await import('./campaign/native/search.ts');
+      const { NativeSearch } = await import('./native/search.ts');
       if (pool.signal.aborted || isPast(runs.deadline)) return [];
       this.native ??= new NativeSearch(pool.signal);
       const spec = { ...runs.spec, seed: runs.seeds[0]! };

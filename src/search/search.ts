@@ -1,8 +1,8 @@
 import type { Verdict } from '../../checkers/checker.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
+import type { NativeSummary } from '../findings/native-summary.ts';
 import type { RunOne } from '../run/pool/run-pool.ts';
 import type { JudgedRun, RunResult, SeedRuns } from '../run/pool/run-task.ts';
-import type { NativeSummary } from './campaign/native/protocol.ts';
 
 /** The result of a run or a search. A batch of native runs adds its summary. */
 export type SearchResult = RunResult & { readonly native?: NativeSummary | undefined };

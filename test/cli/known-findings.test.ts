@@ -2,8 +2,8 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readKnownFindings } from '../../src/findings/entry.ts';
 import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
-import { readKnownFindings } from '../../src/search/findings/known-findings.ts';
 import { keepProjects, project } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
 import { momus } from './momus.ts';

@@ -13,6 +13,7 @@ import { LIVELOCK, STUCK, UNRECOVERED } from '../../histories/stuck-events.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { foldLog } from '../../src/core/text/fold-log.ts';
+import { causesOf } from '../../src/findings/cause.ts';
 import { timelineOf } from '../../src/report/cluster-timeline/timeline.ts';
 import { formatJudgement } from '../../src/report/judgement.ts';
 import { lostWriteOf } from '../../src/report/lost-write.ts';
@@ -23,7 +24,6 @@ import { trailOf } from '../../src/report/trail/trail.ts';
 import { ClusterRecorder } from '../../src/run/perform/cluster-recorder.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { causesOf } from '../../src/search/findings/causes.ts';
 import { ValuePattern } from '../../src/worlds/sim/trace/value-pattern.ts';
 
 const OPTIONS = { budget: DEFAULT_BUDGET };

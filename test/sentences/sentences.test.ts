@@ -8,11 +8,11 @@ import { runChecker } from '../../checkers/compose.ts';
 import { ANOMALIES } from '../../checkers/glossary/anomalies.ts';
 import type { History } from '../../histories/history.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
+import { firstFailureOf } from '../../src/findings/compare.ts';
+import { symptomsOf } from '../../src/findings/symptom.ts';
 import { table } from '../../src/report/layout.ts';
 import { proofOf } from '../../src/report/proof.ts';
 import { proofLines } from '../../src/report/proof-table.ts';
-import { symptomsOf } from '../../src/search/findings/symptoms.ts';
-import { firstFailureOf } from '../../src/search/shrink/same-failure.ts';
 import { prepare, readExamples } from './examples.ts';
 
 const CHECKED = readExamples().map((example) => {

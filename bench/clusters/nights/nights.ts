@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { EXIT } from '../../../src/cli/exit-codes.ts';
-import type { Finding } from '../../../src/search/findings/finding.ts';
+import { EXIT } from '../../../src/findings/exit-codes.ts';
+import type { Finding } from '../../../src/findings/finding.ts';
 import { LEARNED } from '../../../src/store/learned-file.ts';
 import { commandIn, linesIn } from '../../known-bugs/search.ts';
 import type { Edit } from '../edit.ts';

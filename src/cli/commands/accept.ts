@@ -1,14 +1,14 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { counted } from '../../core/text/counts.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
+import type { Finding } from '../../findings/finding.ts';
+import { isSpecific } from '../../findings/symptom.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import { WatchedCampaign } from '../../search/campaign/watched-campaign.ts';
-import type { Finding } from '../../search/findings/finding.ts';
-import { isSpecific } from '../../search/findings/symptoms.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { Store } from '../../store/store.ts';
-import { EXIT } from '../exit-codes.ts';
 import { choose } from '../flags/choose.ts';
 import type { AcceptFlags } from '../flags/flags.ts';
 import { addKnownFindings, knownFindingsOf, whyUnacceptable } from '../flags/known-findings.ts';

@@ -6,6 +6,8 @@ import { withStrictMode } from '../../core/spec/resolve.ts';
 import { counted } from '../../core/text/counts.ts';
 import { parseDuration } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
+import type { Finding } from '../../findings/finding.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { registry } from '../../run/registry.ts';
@@ -18,11 +20,9 @@ import type { Executor } from '../../search/campaign/chunk.ts';
 import { localExecutor } from '../../search/campaign/local-executor.ts';
 import { queueExecutor } from '../../search/campaign/queue/queue-executor.ts';
 import { CampaignRun } from '../../search/campaign/run-campaign.ts';
-import type { Finding } from '../../search/findings/finding.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { Store } from '../../store/store.ts';
 import type { StoreError } from '../../store/store-error.ts';
-import { EXIT } from '../exit-codes.ts';
 import type { CampaignFlags } from '../flags/flags.ts';
 import {
   namesServer,

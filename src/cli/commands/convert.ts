@@ -4,7 +4,7 @@ import { readHistory } from '../../../histories/read.ts';
 import { writeHistory } from '../../../histories/write.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { counted } from '../../core/text/counts.ts';
-import { EXIT } from '../exit-codes.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import { choose } from '../flags/choose.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 

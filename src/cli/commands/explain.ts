@@ -1,10 +1,10 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { inQuotes } from '../../core/text/in-quotes.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import { explanationText } from '../../report/explain/terminal.ts';
 import { topicsOf } from '../../report/explain/topics.ts';
 import { registryWith } from '../../run/user-files/registry-with.ts';
-import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** `momus explain`: prints every explanation of a name. One name may refer to several things, such as a system and a workload. */

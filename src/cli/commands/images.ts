@@ -1,10 +1,10 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import { table } from '../../report/layout.ts';
 import { ImageCache, type ServiceImage } from '../../worlds/compose/images/cache.ts';
 import { findEngine } from '../../worlds/compose/images/engines/find-engine.ts';
 import { ImageFinder } from '../../worlds/compose/images/image-finder.ts';
 import { loadImages } from '../../worlds/compose/images/load.ts';
-import { EXIT } from '../exit-codes.ts';
 import type { ImagesFlags, LoadImagesFlags } from '../flags/flags.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';

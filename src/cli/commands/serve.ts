@@ -1,7 +1,7 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { statUserPath } from '../../core/runtime/stat-user-path.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import { Store } from '../../store/store.ts';
-import { EXIT } from '../exit-codes.ts';
 import type { ServeFlags } from '../flags/flags.ts';
 import { readCount } from '../flags/read-count.ts';
 import { serveStore } from '../serve/serve-store.ts';

@@ -1,13 +1,13 @@
 import { callLines } from '../../../checkers/serial/report/report-lines.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { printable } from '../../core/text/in-quotes.ts';
+import { exitCode } from '../../findings/exit-codes.ts';
 import { formatFullReport } from '../../report/judged-run.ts';
 import { sentences } from '../../report/judgement.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import { storedTrial } from '../../run/page/shown-trial.ts';
 import { storedRecord } from '../../run/stored-runs/stored-record.ts';
 import { Store } from '../../store/store.ts';
-import { exitCode } from '../exit-codes.ts';
 import type { ShowFlags } from '../flags/flags.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';

@@ -1,10 +1,10 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { counted } from '../../core/text/counts.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import { CampaignPools } from '../../search/campaign/queue/campaign-pools.ts';
 import { onlySystemsIn } from '../../search/campaign/queue/own-systems.ts';
 import { serveQueue } from '../../search/campaign/queue/serve.ts';
-import { EXIT } from '../exit-codes.ts';
 import type { WorkerFlags } from '../flags/flags.ts';
 import { poolForAny } from '../flags/threads.ts';
 import { zombieReaper } from '../reap-workers.ts';

@@ -2,15 +2,10 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
-import type { Finding } from '../../search/findings/finding.ts';
-import { neededNames } from '../../search/findings/known-causes.ts';
-import {
-  type KnownFinding,
-  readKnownFindings,
-  UNTRIAGED,
-  withKnownFindings,
-} from '../../search/findings/known-findings.ts';
-import { broadKey, ISOLATION, OUTAGE } from '../../search/findings/symptoms.ts';
+import { type KnownFinding, readKnownFindings, UNTRIAGED, withKnownFindings } from '../../findings/entry.ts';
+import type { Finding } from '../../findings/finding.ts';
+import { neededNames } from '../../findings/known.ts';
+import { broadKey, ISOLATION, OUTAGE } from '../../findings/symptom.ts';
 import { writeAtomically } from '../../store/atomic-write.ts';
 import { findingName, needsOf } from '../reports/finding-list.ts';
 import { withWriteErrors } from '../reports/report-file.ts';

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import { DEFAULT_STORE, Store } from '../../store/store.ts';
 import { addressIn } from '../commands/replay/inspect.ts';
 import { type Computer, thisComputer } from '../container/computer.ts';
@@ -10,7 +11,6 @@ import { runInside } from '../container/run-inside.ts';
 import { findRunner, type Runner } from '../container/runner.ts';
 import { whyContainerCannotTrace } from '../container/tracing.ts';
 import { Tunnel } from '../container/tunnel.ts';
-import { EXIT } from '../exit-codes.ts';
 import { choose } from '../flags/choose.ts';
 import { IN_CONTAINER_FLAG, type ReplayFlags, type ServeFlags } from '../flags/flags.ts';
 import { readCount } from '../flags/read-count.ts';

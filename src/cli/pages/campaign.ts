@@ -1,10 +1,10 @@
 import { counted, grouped } from '../../core/text/counts.ts';
+import type { Finding } from '../../findings/finding.ts';
 import { byGroup } from '../../report/blind-spots.ts';
 import { type Markup, markup, type Part } from '../../report/html/markup.ts';
 import { cut } from '../../report/layout.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import type { SiteCoverage } from '../../search/explore/site-tables.ts';
-import type { Finding } from '../../search/findings/finding.ts';
 import { detailLines } from '../reports/campaign-details.ts';
 import { type CampaignResult, extraFailures, runsByResult } from '../reports/campaign-result.ts';
 import { MARKS } from '../reports/campaign-verdict.ts';

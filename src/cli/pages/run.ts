@@ -1,11 +1,11 @@
 import { counted, grouped } from '../../core/text/counts.ts';
+import type { Finding } from '../../findings/finding.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
 import { type Markup, markup, type Part } from '../../report/html/markup.ts';
 import { sentences } from '../../report/judgement.ts';
 import { sanitizeName } from '../../report/layout.ts';
 import { type Check, comparedNothing } from '../../report/record/judged.ts';
 import type { RunRecord } from '../../report/record/record.ts';
-import type { Finding } from '../../search/findings/finding.ts';
 import { findingName, needsOf } from '../reports/finding-list.ts';
 import { MAX_NAME_LENGTH } from './campaign.ts';
 import { command, facts, frame, link, mark, type Site, section } from './frame.ts';

@@ -1,11 +1,11 @@
 import type { BlindSpot } from '../../../checkers/checker.ts';
 import { groupOf } from '../../../checkers/glossary/blind-spots.ts';
 import { printable } from '../../core/text/in-quotes.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import { blindSpotLine, blindSpotLines, blindSpotText, remarkLines } from '../../report/blind-spots.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
-import type { RunSummary } from '../../search/campaign/chunk.ts';
 import { describeGaps } from '../../search/campaign/general/gaps.ts';
 import { unverifiedIn } from './campaign-outcome.ts';
 import { testName } from './test-table.ts';

@@ -10,11 +10,11 @@ import {
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
+import type { Finding } from '../../findings/finding.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
-import type { RunSummary } from '../../search/campaign/chunk.ts';
 import type { TestCounts } from '../../search/campaign/tally.ts';
-import type { Finding } from '../../search/findings/finding.ts';
-import { EXIT } from '../exit-codes.ts';
 import { isCertain, isFailing } from './finding-list.ts';
 
 /** A drawn test must lack something in this many runs before that counts, since one draw may leave little room for its operations. */

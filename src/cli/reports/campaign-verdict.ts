@@ -6,11 +6,11 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { printable } from '../../core/text/in-quotes.ts';
 import { MILLISECOND, MINUTE } from '../../core/world/nanos.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import { describeGaps, faultGap } from '../../search/campaign/general/gaps.ts';
 import { faultNamed } from '../../search/campaign/general/planned-faults.ts';
 import { EXCESSIVE_COST } from '../../search/campaign/run-report.ts';
-import { EXIT } from '../exit-codes.ts';
 import {
   asExpected,
   exitCodeOf,

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
+import { symptomsOf } from '../../findings/symptom.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { trailText } from '../../report/trail/trail-text.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
-import { symptomsOf } from '../../search/findings/symptoms.ts';
 import { trailIn } from '../../store/recorded-run.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';

@@ -1,14 +1,14 @@
 import { printable } from '../../../histories/text/printable.ts';
 import { counted } from '../../core/text/counts.ts';
+import { isWrongData } from '../../findings/cause.ts';
+import type { KnownFinding } from '../../findings/entry.ts';
+import type { Finding } from '../../findings/finding.ts';
+import { broadKey, evidenceKey } from '../../findings/symptom.ts';
+import { TRAITS, type Trait } from '../../findings/traits.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import { REQUESTS_LOG } from '../../search/campaign/native/protocol.ts';
-import { isWrongData } from '../../search/findings/causes.ts';
-import type { Finding } from '../../search/findings/finding.ts';
-import type { KnownFinding } from '../../search/findings/known-findings.ts';
-import { broadKey, evidenceKey } from '../../search/findings/symptoms.ts';
-import { TRAITS, type Trait } from '../../search/findings/traits.ts';
+import { REQUESTS_LOG } from '../../search/native/protocol.ts';
 
 /** Maximum number of findings listed per section. Wrong data is listed in any case. */
 export const MAX_FINDINGS = 20;

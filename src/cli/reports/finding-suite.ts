@@ -1,7 +1,7 @@
 import { counted } from '../../core/text/counts.ts';
+import type { Finding } from '../../findings/finding.ts';
 import { byGroup } from '../../report/blind-spots.ts';
 import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
-import type { Finding } from '../../search/findings/finding.ts';
 import type { CampaignResult } from './campaign-result.ts';
 import { evidenceOf, factsOf, findingName, frequencyOf, isFailing } from './finding-list.ts';
 

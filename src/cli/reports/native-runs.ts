@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { printable } from '../../../histories/text/printable.ts';
 import { counted } from '../../core/text/counts.ts';
+import type { Finding } from '../../findings/finding.ts';
 import type { Pointer } from '../../report/judged-run.ts';
-import type { NativeTally } from '../../search/campaign/native/native-tally.ts';
-import { REQUESTS_LOG } from '../../search/campaign/native/protocol.ts';
-import type { Finding } from '../../search/findings/finding.ts';
+import type { NativeTally } from '../../search/native/native-tally.ts';
+import { REQUESTS_LOG } from '../../search/native/protocol.ts';
 import type { Store } from '../../store/store.ts';
 
 /** Points to the requests of each native failure that belongs to a finding. */

@@ -2,7 +2,7 @@ import { type Frame, framesOf } from '../../core/errors/stack-frames.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { placeText } from '../../core/text/place.ts';
-import { EXIT } from '../exit-codes.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { EXIT } from '../exit-codes.ts';
+import { EXIT } from '../../findings/exit-codes.ts';
 import { choose } from '../flags/choose.ts';
 import type { SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';

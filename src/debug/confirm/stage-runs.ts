@@ -1,8 +1,8 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { anomaliesShowing, type Failure } from '../../findings/compare.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
-import { anomaliesShowing, type Failure } from '../../search/shrink/same-failure.ts';
 
 /** How often a violation found in virtual time reproduced in real time. */
 export interface StagedRuns {

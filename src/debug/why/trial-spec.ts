@@ -2,8 +2,8 @@ import type { History } from '../../../histories/history.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
+import { anomaliesIn, failureOf, isSameFailure } from '../../findings/compare.ts';
 import { violationTime } from '../../report/violation-time.ts';
-import { anomaliesIn, failureOf, isSameFailure } from '../../search/shrink/same-failure.ts';
 import { LATER, type Violation } from './violation.ts';
 
 /** The spec that a run's branches use. */

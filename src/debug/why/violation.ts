@@ -4,10 +4,10 @@ import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INFO } from '../../../histories/op.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { anomaliesShowing, type Failure, firstFailureOf } from '../../findings/compare.ts';
 import { decisiveEvents } from '../../report/decisive-events.ts';
 import { lostWriteOf } from '../../report/lost-write.ts';
 import { crashesFirst, eventOf, violationTime } from '../../report/violation-time.ts';
-import { anomaliesShowing, type Failure, firstFailureOf } from '../../search/shrink/same-failure.ts';
 
 /** The violation whose cause is being searched for. */
 export interface Violation extends Failure {

@@ -5,12 +5,13 @@ import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import { plainTest } from '../../core/spec/campaign/test-id.ts';
 import { shortNemeses, shortWorkload, testArguments } from '../../core/spec/short-form.ts';
 import { formatModel } from '../../core/world/system-model.ts';
+import { subjectOf, systemOf } from '../../findings/cause.ts';
+import type { KnownFinding } from '../../findings/entry.ts';
+import type { Finding } from '../../findings/finding.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
+import { serverVersionOf } from '../../findings/upstream.ts';
 import type { CampaignRecord } from '../../store/campaign-folder.ts';
 import type { SiteCoverage } from '../explore/site-tables.ts';
-import { subjectOf, systemOf } from '../findings/causes.ts';
-import type { Finding } from '../findings/finding.ts';
-import type { KnownFinding } from '../findings/known-findings.ts';
-import { serverVersionOf } from '../findings/upstream.ts';
 import type {
   CampaignFacts,
   CampaignState,
@@ -18,7 +19,6 @@ import type {
   TestLabel,
   VerdictOptions,
 } from './campaign-state.ts';
-import type { RunSummary } from './chunk.ts';
 import { storedResults } from './stored-names.ts';
 import type { Tally } from './tally.ts';
 

@@ -1,7 +1,7 @@
+import type { Finding } from '../../findings/finding.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import type { CpuProfile } from '../../run/perform/cpu/cpu-profile.ts';
 import type { CampaignRecord } from '../../store/campaign-folder.ts';
-import type { Finding } from '../findings/finding.ts';
-import type { RunSummary } from './chunk.ts';
 import type { Growth } from './general/novelty.ts';
 import type { Tally } from './tally.ts';
 

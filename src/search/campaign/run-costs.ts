@@ -1,7 +1,7 @@
 import { SECOND } from '../../core/world/nanos.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import type { CostLimit } from '../../run/perform/cost-limit.ts';
 import { median } from '../median.ts';
-import type { RunSummary } from './chunk.ts';
 
 /** The limits, as multiples of the median run and of the real time that a run should not exceed. */
 const FACTOR = { total: 6, perSecond: 4, maxTime: 2 };

@@ -4,13 +4,14 @@ import { commandUseIn } from '../../../checkers/compared-requests/compared-reque
 import { reasonCodeOf } from '../../../checkers/compose.ts';
 import { evidenceOf, withDeferredGaps } from '../../core/spec/blind-spots.ts';
 import { lacksFinalReads } from '../../core/spec/outcome.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
+import { violationsOf } from '../../findings/symptom.ts';
 import { faultCountsIn } from '../../run/perform/fault-counts.ts';
 import type { JudgedRun, StoppedRun } from '../../run/pool/run-task.ts';
 import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
 import { StoreError } from '../../store/store-error.ts';
-import { violationsOf } from '../findings/symptoms.ts';
 import type { SearchResult } from '../search.ts';
-import type { Chunk, RunReport, RunSummary } from './chunk.ts';
+import type { Chunk, RunReport } from './chunk.ts';
 
 /** The code of the unknown verdict of a run that was stopped for its cost. */
 export const EXCESSIVE_COST = 'campaign:excessive-cost';

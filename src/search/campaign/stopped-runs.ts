@@ -1,6 +1,7 @@
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import type { StoppedRun } from '../../run/pool/run-task.ts';
-import type { Chunk, RunReport, RunSummary } from './chunk.ts';
+import type { Chunk, RunReport } from './chunk.ts';
 import { crashLine } from './run-report.ts';
 
 /** Until a run of a test has finished, a run counts as hung after this much CPU time without progress, in ms. Loading a program can take seconds. */

@@ -1,8 +1,8 @@
 // The names of fields in a campaign's files and in `--json`, where they differ from the names in the code. Releases share these files.
 import type { RunParts } from '../../core/spec/campaign/campaign.ts';
+import type { Finding, Reduction } from '../../findings/finding.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import type { CampaignRecord } from '../../store/campaign-folder.ts';
-import type { Finding, Reduction } from '../findings/finding.ts';
-import type { RunSummary } from './chunk.ts';
 import type { Plan } from './general/gaps.ts';
 
 /** The field with the ID of a test. */

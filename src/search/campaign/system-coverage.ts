@@ -4,10 +4,10 @@ import { NO_RUN_CHECKED } from '../../../checkers/glossary/blind-spots.ts';
 import { reasonFor, reasonForGroup } from '../../core/spec/accept.ts';
 import { mergeGuarantees } from '../../core/spec/blind-spots.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import { COMPLETE_UPGRADE } from '../../run/judging/versions.ts';
 import { MAINTENANCE, PROCEDURE } from '../../run/perform/fault-counts.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
-import type { RunSummary } from './chunk.ts';
 import { describeGaps, type Gap } from './general/gaps.ts';
 
 /** Tracks, for each system of a campaign, which declared guarantees any run has checked, and what has struck its servers. */

@@ -2,9 +2,10 @@ import type { CampaignTest, Guidance, Share } from '../../core/spec/campaign/cam
 import { positionOf, type SeedPlan, seedAt, seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import { declaredCrashLimit } from '../crash-points/search.ts';
 import { Trials } from '../explore/trials.ts';
-import type { Chunk, RunSummary } from './chunk.ts';
+import type { Chunk } from './chunk.ts';
 import { NATIVE } from './general/scenarios.ts';
 import { Positions } from './positions.ts';
 

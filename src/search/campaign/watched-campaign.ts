@@ -1,11 +1,11 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { KnownFinding } from '../../findings/entry.ts';
+import type { Finding } from '../../findings/finding.ts';
+import type { RunSummary } from '../../findings/run-summary.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
-import type { Finding } from '../findings/finding.ts';
-import type { KnownFinding } from '../findings/known-findings.ts';
-import { isReplayable } from '../findings/reduction-queue.ts';
+import { isReplayable } from '../reduce/reduction-queue.ts';
 import { type CampaignState, factsIn } from './campaign-state.ts';
-import type { RunSummary } from './chunk.ts';
 import { readResults, readRun } from './stored-names.ts';
 import { Tally } from './tally.ts';
 

@@ -5,8 +5,8 @@ import { conflictOf } from '../../../checkers/serial/conflicts.ts';
 import { nameOf } from '../../../checkers/serial/paths.ts';
 import { triggerIn } from '../../../checkers/serial/trigger.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
+import { symptomsOf } from '../../findings/symptom.ts';
 import type { Explanation } from '../../run/trials/explain.ts';
-import { symptomsOf } from '../findings/symptoms.ts';
 
 /** Each route that fails to catch a library's exception is a bug of its own. A missing listener for `error` events affects all routes. */
 export function symptomKeysOf(outcome: Outcome): string[] {

@@ -2,10 +2,10 @@ import type { BlindSpotKind } from '../../../checkers/glossary/blind-spots.ts';
 import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
+import { anomaliesIn, failureOf, isError, isSameFailure } from '../../findings/compare.ts';
+import { faultName, isDamage } from '../../findings/fault-names.ts';
+import { ISOLATION, keyAfter } from '../../findings/symptom.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
-import { faultName, isDamage } from '../findings/fault-names.ts';
-import { ISOLATION, keyAfter } from '../findings/symptoms.ts';
-import { anomaliesIn, failureOf, isError, isSameFailure } from '../shrink/same-failure.ts';
 
 /** The fields that identify a saved bug. */
 export type SavedBug = Pick<PastFailure, 'anomalies' | 'errors'>;

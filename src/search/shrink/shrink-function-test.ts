@@ -1,7 +1,7 @@
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
+import { firstFailureOf } from '../../findings/compare.ts';
 import { derivedSeeds, Reducer } from './reducer.ts';
-import { firstFailureOf } from './same-failure.ts';
 import {
   type FunctionSpec,
   withEarlierHeal,

@@ -6,7 +6,7 @@ import type { Op, OpEvent } from '../../../histories/op.ts';
 import type { Fault } from '../../../src/core/faults/fault.ts';
 import { DiskFaultLog } from '../../../src/core/ledger/disk-fault-log.ts';
 import { withDurabilityHints } from '../../../src/core/spec/hints.ts';
-import { summaryOf, symptomKeyOf } from '../../../src/search/findings/symptoms.ts';
+import { summaryOf, symptomKeyOf } from '../../../src/findings/symptom.ts';
 
 const noticed = (f: string, node: string, value: unknown, error?: string): OpEvent => ({
   time: 0,

@@ -1,8 +1,8 @@
 // @module-tag node-internals
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { symptomsOf } from '../../../src/search/findings/symptoms.ts';
-import { untriaged } from '../../../src/search/findings/traits.ts';
+import { symptomsOf } from '../../../src/findings/symptom.ts';
+import { untriaged } from '../../../src/findings/traits.ts';
 import { hasBug } from '../../../src/search/regress/same-bug.ts';
 import { runStore } from '../operations/run-store.ts';
 

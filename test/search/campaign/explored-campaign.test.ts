@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import type { RunSummary } from '../../../src/findings/run-summary.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
-import type { Executor, RunSummary } from '../../../src/search/campaign/chunk.ts';
+import type { Executor } from '../../../src/search/campaign/chunk.ts';
 import { localExecutor } from '../../../src/search/campaign/local-executor.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
 import { readRun } from '../../../src/search/campaign/stored-names.ts';

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { registry } from '../../../src/run/registry.ts';
-import { noCounts } from '../../../src/search/campaign/native/protocol.ts';
-import { Sandbox } from '../../../src/search/campaign/native/sandbox.ts';
-import { NativeSearch } from '../../../src/search/campaign/native/search.ts';
+import { noCounts } from '../../../src/search/native/protocol.ts';
+import { Sandbox } from '../../../src/search/native/sandbox.ts';
+import { NativeSearch } from '../../../src/search/native/search.ts';
 
 test('a batch does not pass if the run that examines its timeout crashes', async () => {
   const { spec } = resolveSpec({ system: 'etcd', workload: 'compare', world: 'virtual', seed: 1 }, registry);

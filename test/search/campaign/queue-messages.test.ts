@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { NOT_STORED } from '../../../src/core/spec/secrets.ts';
+import type { RunSummary } from '../../../src/findings/run-summary.ts';
 import { registry } from '../../../src/run/registry.ts';
-import type { Chunk, RunSummary, WholeRun } from '../../../src/search/campaign/chunk.ts';
+import type { Chunk, WholeRun } from '../../../src/search/campaign/chunk.ts';
 import {
   readAnswer,
   readChunk,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { removeChunks } from '../../../src/search/campaign/native/remove-chunks.ts';
+import { removeChunks } from '../../../src/search/native/remove-chunks.ts';
 
 const ITEMS = Array.from({ length: 300 }, (_, i) => i);
 

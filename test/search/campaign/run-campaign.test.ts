@@ -11,7 +11,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Chunk, RunSummary } from '../../../src/search/campaign/chunk.ts';
+import type { RunSummary } from '../../../src/findings/run-summary.ts';
+import type { Chunk } from '../../../src/search/campaign/chunk.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
 import { readRun, storedRun } from '../../../src/search/campaign/stored-names.ts';
 import { Store } from '../../../src/store/store.ts';

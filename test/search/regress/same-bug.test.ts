@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../../src/core/spec/outcome.ts';
+import { mayShareFinding } from '../../../src/findings/symptom.ts';
 import type { RunResult } from '../../../src/run/pool/run-task.ts';
-import { mayShareFinding } from '../../../src/search/findings/symptoms.ts';
 import { errorsOf, focusedOn, showsBug } from '../../../src/search/regress/same-bug.ts';
 
 test('only the saved crash of a run with several crashes is kept', () => {

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import type { Anomaly } from '../../../checkers/checker.ts';
-import { firstFailureOf, isSameFailure } from '../../../src/search/shrink/same-failure.ts';
+import { firstFailureOf, isSameFailure } from '../../../src/findings/compare.ts';
 
 function failureWith(fields: Partial<Anomaly> & { kind: string }, checker = 'any') {
   const anomalies = [{ message: 'a message', ops: [], ...fields }];

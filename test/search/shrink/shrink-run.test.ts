@@ -4,12 +4,12 @@ import { formatSpec } from '../../../src/core/spec/file/format.ts';
 import { readYaml } from '../../../src/core/spec/file/yaml-file.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { specSchema } from '../../../src/core/spec/schema.ts';
+import { firstFailureOf } from '../../../src/findings/compare.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { scriptOf } from '../../../src/run/perform/script-of.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { minimize } from '../../../src/search/shrink/minimize.ts';
-import { firstFailureOf } from '../../../src/search/shrink/same-failure.ts';
 import { shrinkRun } from '../../../src/search/shrink/shrink-run.ts';
 
 const [pool, single] = [new RunPool({ threads: 2 }), new RunPool({ threads: 1 })];

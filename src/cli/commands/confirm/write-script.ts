@@ -11,14 +11,14 @@ import {
 } from '../../../debug/confirm/script/plain-script.ts';
 import { runScript, type ScriptRuns } from '../../../debug/confirm/script/run-script.ts';
 import { throwUnscriptable } from '../../../debug/confirm/script/unscriptable.ts';
+import { firstFailureOf } from '../../../findings/compare.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { wrap } from '../../../report/layout.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
-import { firstFailureOf } from '../../../search/shrink/same-failure.ts';
 import { shrinkFunctionTest } from '../../../search/shrink/shrink-function-test.ts';
 import { isFile } from '../../../store/plain-file.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';
 import { withWriteErrors } from '../../reports/report-file.ts';

@@ -1,6 +1,6 @@
 import { counted } from '../../../core/text/counts.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { clean } from '../../../worlds/local/dead-runs.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 

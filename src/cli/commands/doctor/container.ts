@@ -1,5 +1,6 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { worldsOf } from '../../../core/world/system.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { table } from '../../../report/layout.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
 import { registry } from '../../../run/registry.ts';
@@ -10,7 +11,6 @@ import { type Note, nodeImage, nodeImageName } from '../../container/image.ts';
 import { prepareContainer, settingsFor } from '../../container/prepare.ts';
 import { findRunner, type Runner } from '../../container/runner.ts';
 import { whyContainerCannotTrace } from '../../container/tracing.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
 import { packagesFor } from '../../in-container/needs.ts';

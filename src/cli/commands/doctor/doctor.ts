@@ -1,6 +1,7 @@
 import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { NpmPackage, ServerBinary } from '../../../core/world/process-deployment.ts';
 import type { NodeGroup, Topology } from '../../../core/world/topology.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { table } from '../../../report/layout.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
 import { imageSupport } from '../../../worlds/compose/images/support.ts';
@@ -25,7 +26,6 @@ import {
 import { findProgram } from '../../../worlds/local/programs/search-path.ts';
 import { condaCommand, debianPackages, describePackage } from '../../../worlds/servers/packages.ts';
 import { whyNoVirtualTime } from '../../../worlds/traced/support.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';

@@ -1,6 +1,7 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { table } from '../../../report/layout.ts';
 import { installOn } from '../../../worlds/remote/machine-install.ts';
 import { findPrograms } from '../../../worlds/remote/machine-programs.ts';
@@ -10,7 +11,6 @@ import type { Remote } from '../../../worlds/remote/reach/remote.ts';
 import { RemoteHost } from '../../../worlds/remote/remote-host.ts';
 import { newRemoteRun } from '../../../worlds/remote/remote-run.ts';
 import { debianPackages, describePackage } from '../../../worlds/servers/packages.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

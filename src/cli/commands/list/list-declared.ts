@@ -6,12 +6,12 @@ import { promisesInTime } from '../../../core/world/liveness.ts';
 import { formatDuration } from '../../../core/world/nanos.ts';
 import { formatDefault, type Parameters } from '../../../core/world/parameters.ts';
 import { LECTURES, type System } from '../../../core/world/system.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { type Entry, entryList } from '../../../report/entry-list.ts';
 import { settingsSummary } from '../../../report/explain/test-file.ts';
 import { registry } from '../../../run/registry.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 

@@ -1,8 +1,8 @@
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { sanitizeName } from '../../../report/layout.ts';
 import { storedFinding } from '../../../search/campaign/stored-names.ts';
 import { WatchedCampaign } from '../../../search/campaign/watched-campaign.ts';
 import type { Store } from '../../../store/store.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import { findingReportOf } from '../../reports/campaign-result.ts';
 import { findingList } from '../../reports/finding-list.ts';

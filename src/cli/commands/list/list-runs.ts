@@ -1,9 +1,9 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { counted } from '../../../core/text/counts.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { sanitizeName, table, widthOf } from '../../../report/layout.ts';
 import { openRun } from '../../../store/recorded-run.ts';
 import type { Store } from '../../../store/store.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Maximum number of runs in the text listing. JSON output lists all. */

@@ -1,8 +1,8 @@
 import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { execa } from 'execa';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { VERSION } from '../../../version.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { McpFlags } from '../../flags/flags.ts';
 import { TOOLS } from './tools.ts';
 

@@ -1,4 +1,5 @@
 import { anomalyKinds, type Outcome } from '../../../core/spec/outcome.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { blindSpotTexts } from '../../../report/blind-spots.ts';
 import { sanitizeName, wrap } from '../../../report/layout.ts';
 import { recordOf } from '../../../report/record/record.ts';
@@ -9,7 +10,6 @@ import { WANTED_CONFIDENCE } from '../../../search/regress/confidence.ts';
 import { findBug } from '../../../search/regress/find-bug.ts';
 import { pastFailureOf } from '../../../search/regress/past-failure-of.ts';
 import { Store } from '../../../store/store.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';

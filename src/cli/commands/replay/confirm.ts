@@ -1,13 +1,13 @@
 import { type PastFailure, runsToConfirm } from '../../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { wrap } from '../../../report/layout.ts';
 import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunResult, SeedRuns } from '../../../run/pool/run-task.ts';
 import { Driver } from '../../../search/driver.ts';
 import { otherRuns, performExtraRunsWithin } from '../../../search/regress/other-runs.ts';
 import type { Store } from '../../../store/store.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
 import { readCount } from '../../flags/read-count.ts';
 import { poolOf } from '../../flags/threads.ts';

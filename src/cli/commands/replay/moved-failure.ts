@@ -1,12 +1,12 @@
 import type { PastFailure } from '../../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { formatRunVerdicts } from '../../../report/judged-run.ts';
 import { wrap } from '../../../report/layout.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { Driver } from '../../../search/driver.ts';
 import { recheck } from '../../../search/regress/recheck.ts';
 import type { Store } from '../../../store/store.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { poolOf } from '../../flags/threads.ts';
 import { worstExitCode } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';

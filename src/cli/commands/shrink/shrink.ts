@@ -7,6 +7,7 @@ import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { isSimulated } from '../../../core/world/world.ts';
+import { EXIT, exitCode } from '../../../findings/exit-codes.ts';
 import { formatRunVerdicts } from '../../../report/judged-run.ts';
 import { table } from '../../../report/layout.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
@@ -28,7 +29,6 @@ import { shrinkFunctionTest } from '../../../search/shrink/shrink-function-test.
 import { type ConfirmedRun, shrinkRun } from '../../../search/shrink/shrink-run.ts';
 import { Store } from '../../../store/store.ts';
 import { withProjectAsItIs } from '../../../worlds/hosts/worker-process/run-in-worker.ts';
-import { EXIT, exitCode } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
 import type { ShrinkFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';

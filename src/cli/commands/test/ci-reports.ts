@@ -1,9 +1,9 @@
 // `--known`, `--update-known`, `--junit` and `--sarif` of `momus test`, and the reports of a GitHub workflow.
 
 import { counted } from '../../../core/text/counts.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { knownFindingsOf, updateKnownFindings } from '../../flags/known-findings.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { writeReports } from '../../reports/write-reports.ts';

@@ -6,6 +6,7 @@ import { quoted } from '../../../core/spec/quoted.ts';
 import { testArguments } from '../../../core/spec/short-form.ts';
 import { hasNonFlagSettings } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { sanitizeName, wrap } from '../../../report/layout.ts';
 import { requireSabotageSupport } from '../../../run/mutants/sabotage-of.ts';
 import {
@@ -16,7 +17,6 @@ import {
   runMutant,
   withSabotage,
 } from '../../../search/mutate/mutate.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
 import { describeSabotage, mutantLines, mutantTotals } from '../../reports/mutants.ts';

@@ -1,10 +1,10 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { seedsFrom } from '../../../core/world/random.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import { expectSearch } from '../../../run/snapshots/use.ts';
 import { isDryRun } from '../../../worlds/remote/remote-run.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { readCount } from '../../flags/read-count.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

@@ -3,10 +3,10 @@ import { jsonOf } from '../../../../histories/plain-value.ts';
 import { anomalyKinds } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { grouped } from '../../../core/text/counts.ts';
+import { EXIT } from '../../../findings/exit-codes.ts';
 import { sanitizeName, wrap } from '../../../report/layout.ts';
 import { runInOtherProcess } from '../../../run/perform/other-process.ts';
 import { runSpec } from '../../../run/perform/run-spec.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Likely causes of a difference between runs of actors, depending on the process in which the differing run took place. */

@@ -1,9 +1,9 @@
 import type { Avoided, Guidance } from '../../../core/spec/campaign/campaign.ts';
 import { randomOf } from '../../../core/world/random.ts';
-import { type Cause, isWrongData } from '../../findings/causes.ts';
-import type { Findings } from '../../findings/findings.ts';
-import { broadKey, explainingKeys } from '../../findings/symptoms.ts';
-import type { RunSummary } from '../chunk.ts';
+import { type Cause, isWrongData } from '../../../findings/cause.ts';
+import type { Findings } from '../../../findings/findings.ts';
+import type { RunSummary } from '../../../findings/run-summary.ts';
+import { broadKey, explainingKeys } from '../../../findings/symptom.ts';
 import type { Learned } from '../learned/learned.ts';
 import {
   ANY_VALUE,

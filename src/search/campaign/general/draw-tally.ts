@@ -1,7 +1,7 @@
 import type { CampaignTest } from '../../../core/spec/campaign/campaign.ts';
+import type { RunSummary } from '../../../findings/run-summary.ts';
 import type { FaultCounts } from '../../../run/perform/fault-counts.ts';
 import { hitCounter } from '../../../run/perform/fault-hits.ts';
-import type { RunSummary } from '../chunk.ts';
 import type { Learned } from '../learned/learned.ts';
 import type { Plan } from './gaps.ts';
 import { ingredient } from './ingredients.ts';

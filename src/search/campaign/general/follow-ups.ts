@@ -1,5 +1,5 @@
 import type { DrawInputs, FormerFailure } from '../../../core/spec/campaign/campaign.ts';
-import type { RunSummary } from '../chunk.ts';
+import type { RunSummary } from '../../../findings/run-summary.ts';
 
 const MAX_FOLLOW_UPS = 6;
 

@@ -4,8 +4,8 @@ import type { FaultKind } from '../../../core/faults/fault.ts';
 import type { ResolvedNemesis, SystemTest } from '../../../core/spec/resolve.ts';
 import { withoutSecrets } from '../../../core/spec/secret-parameters.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
-import { classOf, DELAY, type FaultClass } from '../../findings/fault-classes.ts';
-import { faultName, operationIn } from '../../findings/fault-names.ts';
+import { classOf, DELAY, type FaultClass } from '../../../findings/fault-classes.ts';
+import { faultName, operationIn } from '../../../findings/fault-names.ts';
 
 /** An `option` belongs to the test, such as its number of nodes. A `setting` belongs to the server. */
 export type IngredientType = 'fault' | 'operation' | 'setting' | 'workload' | 'option';

@@ -1,5 +1,5 @@
+import type { RunSummary } from '../../../findings/run-summary.ts';
 import { UPGRADE_REMEDY } from '../../../run/judging/versions.ts';
-import type { RunSummary } from '../chunk.ts';
 
 const CAMPAIGN_REMEDY =
   'raise --budget or --seeds, or use momus test --upgrade-from with a long --time-limit';

@@ -1,8 +1,8 @@
 import type { Campaign } from '../../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import type { RunSummary } from '../../../findings/run-summary.ts';
 import type { LearnedFile } from '../../../store/learned-file.ts';
 import type { SeriesFacts } from '../campaign-state.ts';
-import type { RunSummary } from '../chunk.ts';
 import type { Gap } from '../general/gaps.ts';
 import type { Tally } from '../tally.ts';
 import type { EarlierFailures } from './earlier-failures.ts';

@@ -8,10 +8,11 @@ import { withoutSecrets, withSecretParameters } from '../../../core/spec/secret-
 import { NOT_STORED } from '../../../core/spec/secrets.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
+import type { RunSummary } from '../../../findings/run-summary.ts';
 import { MAX_BEHAVIOURS, MAX_ERRORS } from '../../../run/judging/behaviours.ts';
 import { CPU_PHASES } from '../../../run/perform/cpu/cpu-profile.ts';
 import type { StoppedRun } from '../../../run/pool/run-task.ts';
-import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
+import type { Chunk, RunReport, WholeRun } from '../chunk.ts';
 
 // Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
 // Messages have placeholders instead of secrets, as stored runs do.

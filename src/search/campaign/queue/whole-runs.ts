@@ -1,7 +1,8 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import type { Redis } from 'ioredis';
-import type { Chunk, RunSummary, WholeRun } from '../chunk.ts';
+import type { RunSummary } from '../../../findings/run-summary.ts';
+import type { Chunk, WholeRun } from '../chunk.ts';
 import { readWhole, sentWhole } from './messages.ts';
 import { PREFIX, RESULT_TTL } from './redis.ts';
 

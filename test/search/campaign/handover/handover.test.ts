@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { symptomsOf } from '../../../../src/search/findings/symptoms.ts';
+import { symptomsOf } from '../../../../src/findings/symptom.ts';
 import { momus } from '../../../cli/momus.ts';
 import { GCC, TRACING } from '../../../suite/requirements.ts';
 import { keepProjects } from '../../../worlds/node/project.ts';

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { resolveSpec, type SystemTest } from '../../../../src/core/spec/resolve.ts';
 import type { ProcessDeployment } from '../../../../src/core/world/process-deployment.ts';
 import type { System } from '../../../../src/core/world/system.ts';
+import { allows, upstreamBugOf, weaknessesOf } from '../../../../src/findings/upstream.ts';
 import { registryWith } from '../../../../src/run/user-files/registry-with.ts';
-import { allows, upstreamBugOf, weaknessesOf } from '../../../../src/search/findings/upstream.ts';
 import { historyWith } from '../../../checkers/story.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 

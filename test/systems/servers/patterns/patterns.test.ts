@@ -6,7 +6,7 @@ import { UsageError } from '../../../../src/core/errors/usage-error.ts';
 import { readPlainParameters } from '../../../../src/core/spec/plain-parameters.ts';
 import type { ProcessDeployment } from '../../../../src/core/world/process-deployment.ts';
 import type { System } from '../../../../src/core/world/system.ts';
-import { ISOLATION, LOSS, STALENESS } from '../../../../src/search/findings/symptoms.ts';
+import { ISOLATION, LOSS, STALENESS } from '../../../../src/findings/symptom.ts';
 import { linuxSystems } from '../../../../src/systems/servers/registry.ts';
 import { NEAR_MISSES, SAMPLES, SERVER_ASSERTIONS } from './samples.ts';
 

@@ -1,0 +1,186 @@
+import { expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
+import { causesOf } from '../../../src/findings/cause.ts';
+import { classId } from '../../../src/findings/finding-id.ts';
+import { KnownCauses } from '../../../src/findings/known.ts';
+import { registry } from '../../../src/run/registry.ts';
+import type { WholeRun } from '../../../src/search/campaign/chunk.ts';
+import { reduce } from '../../../src/search/reduce/reduce.ts';
+import { historyOf } from '../../../src/search/shrink/trial-runs.ts';
+
+const ETCD = resolveSpec({ system: 'etcd', seed: 1 }, registry);
+const FAULTS = {
+  cut: { kind: 'network/cut', grudge: { n1: ['n2'] }, mode: 'drop' },
+  pause: { kind: 'process/pause', node: 'n1' },
+  slow: { kind: 'disk/slow', node: 'n1', fsync: 1 },
+  kill: { kind: 'process/kill', node: 'n2' },
+  power: { kind: 'disk/lose-unsynced', node: 'n3', fate: 'lost' },
+  eio: { kind: 'disk/eio', node: 'n1', probability: 1 },
+};
+type Name = keyof typeof FAULTS;
+
+/** A trial as a simulated bug sees it. Attempt 0 is the original run's schedule. */
+interface Trial {
+  has(...names: Name[]): boolean;
+  readonly attempt: number;
+  readonly settings: string;
+}
+
+/** A run in which the faults of this spec precede a lost write. */
+function failingRun(spec: TestSpec, lost = 1): WholeRun {
+  const history = spec
+    .script!.faults.flatMap(({ at, kind, ...value }) =>
+      ['invoke', 'info'].map(
+        (type) =>
+          `${JSON.stringify({ time: at, process: 'nemesis', type, f: kind, value: type === 'info' ? { ...value, lost: [{ file: 'wal' }] } : value })}\n`,
+      ),
+    )
+    .join('');
+  const verdicts = [
+    { checker: 'any', valid: false, counts: { lost }, anomalies: [{ kind: 'lost', message: '', ops: [] }] },
+  ];
+  return { outcome: { spec, verdicts, beyond: [] }, history } as unknown as WholeRun;
+}
+
+function reduced(
+  names: Name[],
+  fails: (trial: Trial) => boolean | number,
+  { known = [] as string[], knownSettings = [] as string[], settings = '', width = 1, test = ETCD } = {},
+) {
+  const faults = names.map((name, i) => ({ at: i + 1, ...FAULTS[name] }));
+  const whole = failingRun({
+    ...test.spec,
+    world: 'virtual',
+    systemParameters: { settings },
+    script: { faults },
+  } as TestSpec);
+  const [cause] = causesOf(test, whole.outcome, historyOf(whole));
+  const perform = async (spec: TestSpec) => {
+    const { faults: present, steady } = resolveSpec(spec, registry).spec.script!;
+    const trial: Trial = {
+      has: (...wanted) => wanted.some((name) => present.some(({ kind }) => kind === FAULTS[name].kind)),
+      attempt: steady ? Number(String(spec.seed).split('/')[1] ?? 0) + 1 : 0,
+      settings: String(spec.systemParameters.settings ?? ''),
+    };
+    const count = Number(fails(trial));
+    return count > 0 ? failingRun(spec, count) : undefined;
+  };
+  const entries = known.map((needs) => ({
+    id: classId('etcd', 'lost data', needs, knownSettings),
+    needs,
+    settings: knownSettings,
+  }));
+  const runner = { width, perform, isOver: () => false, onOtherCauses() {} };
+  return reduce({ test, cause: cause!, whole }, new KnownCauses(entries, new Map()), runner);
+}
+
+const ALL: Name[] = ['cut', 'slow', 'kill', 'power', 'eio'];
+
+test.each<[string, string[], (trial: Trial) => boolean]>([
+  ['no fault', [], () => true],
+  ['delay', ['partition'], ({ has }) => has('cut')],
+  ['delay', ['pause'], ({ has }) => has('pause', 'kill', 'power')],
+  ['crash', ['kill'], ({ has }) => has('kill', 'power')],
+  ['power loss', ['power loss'], ({ has }) => has('power')],
+  ['disk error', ['disk error'], ({ has }) => has('eio')],
+])(
+  'a new failure gets the mildest class that shows it, %s, and needs only %j',
+  async (needs, faults, bug) => {
+    const result = await reduced(ALL, bug);
+    expect(result).toMatchObject({ needs, cause: { id: classId('etcd', 'lost data', needs), faults } });
+    expect(result.isInconclusive).toBeUndefined();
+    expect(await reduced(ALL, bug, { width: 4 })).toEqual(result);
+  },
+);
+
+test('one replay shows that a failure is known', async () => {
+  const result = await reduced(['cut', 'kill', 'eio'], ({ has }) => has('cut'), { known: ['delay'] });
+  expect([result.cause, result.trials]).toEqual([undefined, 1]);
+});
+
+test('a failure that persists without the known class is new', async () => {
+  const bugs = ({ has }: Trial) => has('cut', 'eio');
+  expect(await reduced(ALL, bugs, { known: ['delay'] })).toMatchObject({ needs: 'disk error' });
+});
+
+test.each<[Name, string, Name]>([
+  ['eio', 'crash', 'kill'],
+  ['kill', 'delay', 'cut'],
+])('a failure after %s is the known %s if %s shows it too', async (fault, known, milder) => {
+  const { explainedBy } = await reduced([fault], ({ has }) => has(fault, milder), { known: [known] });
+  expect(explainedBy).toBe(classId('etcd', 'lost data', known));
+});
+
+test('a failure after kills is known if pauses show it too', async () => {
+  const result = await reduced(
+    ['kill'],
+    ({ has, attempt }) => (has('kill') && attempt < 2) || (has('pause') && attempt === 3),
+    { known: ['delay'] },
+  );
+  expect(result).toMatchObject({ explainedBy: classId('etcd', 'lost data', 'delay'), despite: 'crash' });
+});
+
+test.each<[string, string | undefined, (trial: Trial) => boolean | number]>([
+  ['is far larger with power losses', 'power loss', ({ has }) => (has('power') ? 40 : has('kill') && 2)],
+  ['fails with any kill', undefined, ({ has }) => has('kill', 'power')],
+  ['depends on the schedule', undefined, ({ has, attempt }) => has(attempt % 2 === 0 ? 'power' : 'kill')],
+  ['needs a power loss', 'power loss', ({ has }) => has('power')],
+  [
+    'needs a power loss, beside the known bug',
+    'power loss',
+    ({ has, attempt }) => has('power') || (has('kill') && attempt % 2 === 1),
+  ],
+])('with a known crash, a loss that %s has the new class %s', async (_, needs, bug) => {
+  expect((await reduced(['power'], bug, { known: ['crash'] })).needs).toBe(needs);
+});
+
+test('a known delay bug that some seeds show does not hide a bug that every kill shows', async () => {
+  const bugs = ({ has, attempt }: Trial) => has('kill') || (has('pause') && attempt === 3);
+  expect((await reduced(['kill'], bugs, { known: ['delay'] })).needs).toBe('crash');
+});
+
+test('a failure that only its own schedule shows is inconclusive', async () => {
+  const result = await reduced(
+    ['cut', 'kill'],
+    ({ has, attempt }) => has('cut') && has('kill') && attempt === 0,
+  );
+  expect(result).toMatchObject({ needs: 'crash', isInconclusive: true });
+});
+
+const SETTINGS = 'a=1;b=2;c=3;sync=never;d=4;e=5';
+
+test.each<[string, string[], (trial: Trial) => boolean]>([
+  ['needs one', ['sync=never'], ({ settings }) => settings.includes('sync')],
+  ['needs two', ['a=1', 'sync=never'], ({ settings }) => /a=1.*sync/.test(settings)],
+  ['needs none', [], () => true],
+  [
+    'vanishes with any change of its schedule',
+    [],
+    ({ settings, attempt }) => settings === SETTINGS && attempt === 0,
+  ],
+])('of the drawn settings, a failure that %s lists %j', async (_, settings, bug) => {
+  const result = await reduced(['kill'], (trial) => trial.has('kill') && bug(trial), { settings: SETTINGS });
+  expect(result.settings).toEqual(settings);
+});
+
+test('a known finding that needs a setting does not hide a failure that persists without it', async () => {
+  const options = { known: ['crash'], knownSettings: ['sync'], settings: SETTINGS };
+  const known = await reduced(
+    ['kill'],
+    ({ has, settings }) => has('kill') && settings.includes('sync'),
+    options,
+  );
+  expect(known.cause).toBeUndefined();
+  expect(await reduced(['kill'], ({ has }) => has('kill'), options)).toMatchObject({
+    needs: 'crash',
+    settings: [],
+  });
+});
+
+test('a documented weakness does not hide a failure that persists without its faults', async () => {
+  const options = { test: resolveSpec({ system: 'nats', seed: 1 }, registry) };
+  expect((await reduced(['cut', 'power'], ({ has }) => has('power'), options)).cause).toBeUndefined();
+  const other = await reduced(['cut', 'power'], ({ has }) => has('cut'), options);
+  expect([other.needs, other.cause!.documented]).toEqual(['delay', undefined]);
+});
