@@ -18,6 +18,8 @@ interface ThreadState {
   signs: Int32Array;
   /** Returns the name of the simulated machine whose code runs now, if there is one. Unrelated to "host code". */
   host: () => string | null;
+  /** Called between the events of every simulation, like `Simulation.onProgress`. It may throw a `CostError` to end the run. */
+  onProgress?: () => void;
 }
 
 /** Indices of `ThreadState.signs`. */

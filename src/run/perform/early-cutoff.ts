@@ -7,6 +7,11 @@ const WORKLOAD_SHARE = 0.6;
 /** A lowered time limit is a multiple of this, and at least this far ahead, so that it has not affected the run so far. */
 const STEP: Nanos = 500 * MILLISECOND;
 
+/** The lowest time limit with which a run stays the same until `elapsed`. */
+export function timeLimitBeyond(elapsed: Nanos): Nanos {
+  return (Math.ceil(elapsed / STEP) + 1) * STEP;
+}
+
 /**
  * Lowers the time limit of a run in virtual time that uses too much real time. The run then heals, makes its final reads and is
  * checked as usual. It is the same run as one that had the lower limit from its start, so it replays.
@@ -32,7 +37,7 @@ export class EarlyCutoff {
   readonly timeLimitAfter = (elapsed: Nanos): Nanos => {
     if (this.timeLimit !== undefined || this.maxTime === undefined) return this.timeLimit ?? this.original;
     const now = outside(() => performance.now());
-    const lowered = (Math.ceil(elapsed / STEP) + 1) * STEP;
+    const lowered = timeLimitBeyond(elapsed);
     const isOverdue = now - (this.began ??= now) >= WORKLOAD_SHARE * this.maxTime;
     if (isOverdue && lowered < this.original) this.timeLimit = lowered;
     return this.timeLimit ?? this.original;

@@ -45,7 +45,7 @@ import { planFor } from './test-plan.ts';
 
 export interface PerformListeners
   extends Omit<WorldListeners, 'coverage' | 'lineFileOf' | 'onTraced'>,
-    Pick<FunctionTestListeners, 'onMessage' | 'onStall' | 'nodeFlags' | 'trialInputs'> {
+    Pick<FunctionTestListeners, 'onMessage' | 'onStall' | 'prefixSignal' | 'nodeFlags' | 'trialInputs'> {
   /** Whether to record the coverage of actors even if the run is not steered. */
   readonly coverage?: boolean | undefined;
   /** Receives each event of the history. It may return `stop` to end the run. */
@@ -88,7 +88,7 @@ async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListene
 
 async function performSystemTest(resolved: SystemTest, listeners: PerformListeners): Promise<UnjudgedRun> {
   const run = await performOnce(resolved, listeners, {});
-  if (run.isTooCostly) return run;
+  if (run.isTooCostly || listeners.prefixSignal?.aborted) return run;
   if (await isRejected(resolved, run, listeners)) throw new StartError(run.startError);
   if (run.questions === undefined || !isSimulated(resolved.spec.world) || listeners.halt) return run;
   const snapshots = listeners.snapshots === 'boot' ? 'boot' : undefined;
@@ -145,7 +145,10 @@ function performOnce(
       { module: import.meta.url, spec, folder, snapshots, maxTime, costLimit, variation },
       listeners,
     );
-  return performWithLedger(resolved, listeners, { variation });
+  const { prefixSignal } = listeners;
+  const onEvent: EventListener = (event) =>
+    listeners.onEvent?.(event) ?? (prefixSignal?.aborted ? 'stop' : undefined);
+  return performWithLedger(resolved, prefixSignal ? { ...listeners, onEvent } : listeners, { variation });
 }
 
 /** The ways in which a run can differ from a plain run of its spec. */

@@ -3,6 +3,7 @@ import { InvariantError } from '../../core/faults/invariant.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { LONG_STALL, type Stall } from '../../core/watchdog/hang.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -16,7 +17,8 @@ import { runCoverageOf } from '../judging/run-coverage.ts';
 import { observeMutant } from '../mutants/observe-mutant.ts';
 import { withRepetition } from '../perform/cpu/cpu-profile.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
-import { type PerformListeners, performTest } from '../perform/perform-test.ts';
+import { timeLimitBeyond } from '../perform/early-cutoff.ts';
+import { performTest } from '../perform/perform-test.ts';
 import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
@@ -24,9 +26,8 @@ import { Recorder } from './recorder.ts';
 import { ReturnedLogs } from './returned-logs.ts';
 import { ProgressMeter } from './run-progress.ts';
 import {
-  CONCLUDING,
-  HEARTBEAT,
   isAborted,
+  isInvalid,
   JUDGING,
   type RunResult,
   type RunTask,
@@ -34,6 +35,7 @@ import {
   type StoppedRun,
   timeLeftOf,
 } from './run-task.ts';
+import { beginConcluding, watchStop } from './watch-stop.ts';
 
 /** Performs and judges one run, and stores it according to `task.keep`. An exception becomes a `crashed` result. */
 export async function recordRun(seed: Seed, task: RunTask, store: Store): Promise<RunResult> {
@@ -47,6 +49,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
   const began = performance.now();
   let logs: ReturnedLogs | undefined;
   let stall: Stall | undefined;
+  const prefix = new AbortController();
   const stoppedRun = (): StoppedRun => ({
     state: 'stopped',
     seed,
@@ -68,7 +71,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true, task.lastSeed ?? task.seeds.at(-1));
     const reportsEvents = resolved.kind === 'system' && (snapshots === undefined || snapshots === 'none');
-    const watch = watchStop(resolved, task, recorder, meter);
+    const watch = watchStop(resolved, task, { recorder, meter, prefix });
     meter.begin(resolved.spec.timeLimit, unconfirmed ? 'repeating' : reportsEvents ? 'starting' : 'running');
     const storesLogs = keep === 'failures' && !isMutant;
     const wantsLogs =
@@ -99,20 +102,25 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     // Complete logs are not worth the cost of repeating a livelock.
     const readLogs = (maxBytes?: number) => logs?.read(maxBytes) ?? performed.logs;
     const asPerformed = { ...task, spec: { ...task.spec, ...(timeLimit && { timeLimit }) } };
-    if (performed.isTooCostly) {
-      const excessiveCost = performance.now() - began;
-      if (outcome.valid !== false)
-        return {
-          ...stoppedRun(),
-          excessiveCost,
-          counts: outcome.counts,
-          cpu: performed.cpu,
-          logs: readLogs(),
-        };
-      // Only the whole run replays, and its end may explain what looks like a violation now.
-      const unlimited = { ...asPerformed, maxTime: undefined, costLimit: undefined, skipsSnapshots: true };
+    const repeat = async (settings: Partial<TestSpec>): Promise<RunResult> => {
+      const spent = performance.now() - began;
+      const spec = { ...asPerformed.spec, ...settings };
+      const unlimited = { ...task, spec, maxTime: undefined, costLimit: undefined, skipsSnapshots: true };
       const whole = await recordRun(seed, unlimited, store);
-      return whole.state === 'judged' ? { ...whole, took: whole.took + excessiveCost } : whole;
+      if (whole.state !== 'judged') return whole;
+      const isShortened = spec.timeLimit !== task.spec.timeLimit;
+      return { ...whole, took: whole.took + spent, ...(isShortened && { isShortened }) };
+    };
+    // A prefix never gets a verdict. Only a complete run replays, and its end may explain what looks like a violation now.
+    if (prefix.signal.aborted) {
+      if (outcome.valid !== false) return stoppedRun();
+      const whole = await repeat(endingEarly(resolved, performed));
+      return whole.state === 'judged' && !isInvalid(whole) ? stoppedRun() : whole;
+    }
+    if (performed.isTooCostly) {
+      if (outcome.valid === false) return await repeat({});
+      const excessiveCost = performance.now() - began;
+      return { ...stoppedRun(), excessiveCost, counts: outcome.counts, cpu: performed.cpu, logs: readLogs() };
     }
     const lacksLogs = wantsLogs && logs === undefined && performed.logs === undefined;
     const isDeferred = task.isTrial || (task.skipsConfirmation && isFromSnapshot);
@@ -167,7 +175,8 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
-    if (isAborted(task.signs) && !(error instanceof InvariantError)) return stoppedRun();
+    const isStopped = isAborted(task.signs) || prefix.signal.aborted;
+    if (isStopped && !(error instanceof InvariantError)) return stoppedRun();
     const message =
       describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
     recorder.fail(message);
@@ -187,9 +196,14 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
   }
 }
 
-/** Lets a run reach its verdict after the end of a budget. A search reports its own unconfirmed failures, so its runs need not. */
-function beginConcluding({ signs, isTrial, unconfirmed }: RunTask): void {
-  if (!isTrial && unconfirmed === undefined) Atomics.store(signs, CONCLUDING, 1);
+/**
+ * Returns the settings that end a run soon after the violation in its prefix. A function test controls its own length, so it ends at
+ * the violation. Any other run ends its workload after the prefix, and still makes its final reads.
+ */
+function endingEarly({ kind, spec }: ResolvedSpec, prefix: UnjudgedRun): Partial<TestSpec> {
+  if (kind === 'function') return { failFast: true };
+  const timeLimit = timeLimitBeyond(prefix.counts.nanos! - (prefix.readyAt ?? 0));
+  return timeLimit < spec.timeLimit ? { timeLimit } : {};
 }
 
 /**
@@ -208,60 +222,4 @@ async function judgeWatched(
   } finally {
     Atomics.store(signs, JUDGING, 0);
   }
-}
-
-/** Listeners that record a run, and stop it when the pool sets the `STOP` flag. */
-interface StopWatch {
-  readonly listeners: PerformListeners;
-  /** Whether the run was stopped at an event. */
-  stopped(): boolean;
-  end(): void;
-}
-
-/** How often the `STOP` flag is polled, in ms. */
-const POLL_INTERVAL = 100;
-
-function watchStop(
-  resolved: ResolvedSpec,
-  task: RunTask,
-  recorder: Recorder,
-  meter: ProgressMeter,
-): StopWatch {
-  const { signs } = task;
-  let stopped = false;
-  const controller = new AbortController();
-  // Also poll the flag, because a run may go a long time without an event.
-  const timer = blocksThread(resolved)
-    ? undefined
-    : setInterval(() => isAborted(signs) && controller.abort(), POLL_INTERVAL);
-  const heartbeat = (): 'stop' | undefined => {
-    Atomics.add(signs, HEARTBEAT, 1);
-    stopped ||= isAborted(signs);
-    return stopped ? 'stop' : undefined;
-  };
-  return {
-    listeners: {
-      signal: controller.signal,
-      onRestart: () => recorder.restart(),
-      onEvent(op) {
-        // Ignore events after a stop, because a replay would not reproduce them.
-        if (stopped) return;
-        recorder.append(op);
-        meter.onEvent(op);
-        return heartbeat();
-      },
-      onRepetition() {
-        beginConcluding(task);
-        meter.enter('repeating');
-        return heartbeat();
-      },
-    },
-    stopped: () => stopped,
-    end: () => clearInterval(timer),
-  };
-}
-
-/** Whether the run blocks this thread's event loop until it ends. */
-function blocksThread(resolved: ResolvedSpec): boolean {
-  return resolved.kind === 'system' && isSimulated(resolved.spec.world) && !resolved.servers;
 }

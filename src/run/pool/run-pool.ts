@@ -158,7 +158,8 @@ export class RunPool {
 
   /**
    * Stops the pool. Active runs get a grace period, after which their threads are terminated. At the level `finish`, a run
-   * that is being checked or repeated first reaches its verdict, so that the end of a budget hides no failure.
+   * that is being checked or repeated first reaches its verdict, and any other run in virtual time is checked as far as it
+   * got, so that the end of a budget hides no failure.
    */
   async stop(level: StopLevel = 'abort'): Promise<void> {
     this.requestStop(level);

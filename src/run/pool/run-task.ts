@@ -97,10 +97,10 @@ export const THREAD_NUMBER = 5;
 export const WORKER_ID = 6;
 /** The CPU time for which the current run has made no progress, in ms; 0 while it makes progress. */
 export const STALLED = 7;
-/** Nonzero while the current run has ended its workload, and is being checked or repeated. It may then hold a failure. */
+/** Nonzero while the current run has ended its workload or was asked for its prefix, and is being checked or repeated. It may then hold a failure. */
 export const CONCLUDING = 8;
 
-/** No further run starts at either level. `finish` lets a concluding run reach its verdict, and `abort` does not. */
+/** No further run starts at either level. `finish` lets a concluding run reach its verdict, and checks the prefix of any other run. `abort` does neither. */
 export const STOP_LEVELS = { finish: 1, abort: 2 } as const;
 
 export type StopLevel = keyof typeof STOP_LEVELS;
@@ -147,7 +147,7 @@ export interface JudgedRun {
   readonly errors?: readonly SeenError[] | undefined;
   /** For a run of traced servers, where its CPU time went. */
   readonly cpu?: CpuProfile | undefined;
-  /** Set if the run ended its workload early because of `maxTime`. */
+  /** Set if the run ended its workload early because of `maxTime`, or after the budget had stopped it with a violation. */
   readonly isShortened?: true | undefined;
   /** The output of a function test's programs. To limit memory, only the run with the spec's own seed has it. */
   readonly printed?: ProgramOutput | undefined;

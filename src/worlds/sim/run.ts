@@ -107,7 +107,10 @@ function runMainLoop(sim: Simulation, watch: Watch): Promise<void> {
             );
           THREAD.signs[EVENTS]!++;
           const mustYield = ++events === EVENTS_PER_YIELD;
-          if (events % EVENTS_PER_PROGRESS === 0) sim.onProgress?.();
+          if (events % EVENTS_PER_PROGRESS === 0) {
+            sim.onProgress?.();
+            THREAD.onProgress?.();
+          }
           if (mustYield) {
             events = 0;
             if (sim.now === lastYieldAt) throw timeStandsStill(sim.now, currentNode(sim));

@@ -7,6 +7,7 @@ import { HEAL } from '../../controller/interpreter.ts';
 import { errorMessage } from '../../controller/settle.ts';
 import { steererOf } from '../../controller/steering/steerer.ts';
 import { type Coverage, coverageOf } from '../../coverage/coverage.ts';
+import { CostError } from '../../errors/cost-error.ts';
 import { LivelockError } from '../../errors/livelock-error.ts';
 import { propertyOf } from '../../errors/property-of.ts';
 import { thrownBy } from '../../errors/thrown.ts';
@@ -178,15 +179,15 @@ export class TestRun {
       await hosts.play(this.ended.then(async () => void (atReturn = await this.finishPendingWork())));
       output = atReturn?.output ?? this.lastOutput();
       logs = logsOf(hosts);
-      if (this.failure === undefined && this.misuse === undefined)
-        for (const host of hosts.names) ledger.addOutput(host, hosts.outputOf(host));
+      this.searchOutputs();
     } catch (error) {
-      if (!(error instanceof LivelockError)) throw error;
+      if (!(error instanceof LivelockError || error instanceof CostError)) throw error;
       this.isOver = true;
       // The pending work of a test that has returned is part of the run if it fails.
       for (const event of this.lateEvents ?? []) this.task.onEvent?.(event);
       this.lateEvents = null;
-      recording.observe(error.event);
+      if (error instanceof LivelockError) recording.observe(error.event);
+      else this.searchOutputs();
       output = this.lastOutput();
       logs = logsOf(hosts);
     } finally {
@@ -264,6 +265,12 @@ export class TestRun {
         `${count(operations.length, 'operation')} began after the test had returned`,
       );
     return { ...atReturn, output: this.hasFailed() ? this.lastOutput() : output };
+  }
+
+  /** Searches the hosts' output for crashes, unless the test has failed anyway. */
+  private searchOutputs(): void {
+    if (this.failure !== undefined || this.misuse !== undefined) return;
+    for (const host of this.hosts.names) this.ledger.addOutput(host, this.hosts.outputOf(host));
   }
 
   private hasFailed(): boolean {

@@ -28,6 +28,12 @@ import type { FileHashes } from '../../../core/world/used-program.ts';
 /** The worker's file descriptor of a pipe that closes when the parent exits. The worker reports a hang or a failed assertion through it. */
 export const PARENT_PIPE = 4;
 
+/**
+ * The environment variable that names a worker's stop file. The parent creates the file to end a run in virtual time. A message would
+ * not do, because a simulation rarely yields to the event loop, and a copy of a snapshot receives no messages.
+ */
+export const STOP_FILE = 'MOMUS_STOP_FILE';
+
 /** A line of JSON on `PARENT_PIPE`. */
 export type WatchdogMessage = Hang | StallNotification;
 

@@ -1,3 +1,6 @@
+import { randomUUID } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HistoryBuilder } from '../../../../histories/builder.ts';
 import type { History } from '../../../../histories/history.ts';
@@ -9,7 +12,13 @@ import type { Stall } from '../../../core/watchdog/hang.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import { INTERNALS_FLAGS } from '../../node/realm/internals.ts';
 import { borrow, type InProcess, type Loan, lend } from './lending.ts';
-import type { ResultOf, RunSpecRequest, RunTestRequest, SpecResult } from './protocol.ts';
+import {
+  type ResultOf,
+  type RunSpecRequest,
+  type RunTestRequest,
+  type SpecResult,
+  STOP_FILE,
+} from './protocol.ts';
 import {
   type NotificationListener,
   TestProcess,
@@ -20,6 +29,8 @@ import {
 export interface WorkerListeners extends TestListeners {
   /** Aborts the run immediately. */
   readonly signal?: AbortSignal | undefined;
+  /** Ends a run in virtual time soon. It then returns its results so far, which do not replay. */
+  readonly prefixSignal?: AbortSignal | undefined;
   /** Called while the run computes without progress, and with null when it continues. */
   readonly onStall?: ((stall: Stall | null) => void) | undefined;
   /** Receives the secrets that the run has read, before any event that may contain them. */
@@ -155,6 +166,7 @@ function requestRun<R extends RunTestRequest | RunSpecRequest>(
     onSecrets,
     halt,
     signal,
+    prefixSignal,
     nodeFlags,
   }: WorkerListeners,
   timeZone = UTC,
@@ -181,6 +193,7 @@ function requestRun<R extends RunTestRequest | RunSpecRequest>(
       if (isStopped) process.kill();
     };
     const stopListening = onAbort(signal, () => process.kill());
+    const stopAwaitingPrefix = onAbort(prefixSignal, () => process.stop?.());
     try {
       const result = await process.request<R>(
         { ...request, halt, happenings: onHappening !== undefined },
@@ -192,6 +205,8 @@ function requestRun<R extends RunTestRequest | RunSpecRequest>(
       throw error;
     } finally {
       stopListening();
+      stopAwaitingPrefix();
+      if (prefixSignal?.aborted) process.kill();
     }
   };
   if (nodeFlags !== undefined) return inOwnProcess(nodeFlags, timeZone, perform);
@@ -267,6 +282,7 @@ function newProcess(timeZone: string, flags: readonly string[] = []): TestProces
   return new TestProcess(PROGRAM, [...FLAGS, ...kindFlags, ...flags], {
     TZ: TZ!,
     NODE_COMPILE_CACHE: COMPILE_CACHE,
+    [STOP_FILE]: join(tmpdir(), `momus-stop-${randomUUID()}`),
     ...localeEnv,
   });
 }

@@ -1,8 +1,10 @@
 // Entry point of the worker process that runs tests in virtual time. It has access to Node's internals, the test's time zone and a fixed
 // locale.
 
+import { existsSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import { wrapAsHostCode } from '../../../core/determinism/thread-state.ts';
+import { THREAD, wrapAsHostCode } from '../../../core/determinism/thread-state.ts';
+import { CostError } from '../../../core/errors/cost-error.ts';
 import type { TestListeners } from '../../../core/function-test/run/task.ts';
 import { Redactor } from '../../../core/secrets/redactor.ts';
 import { projectsHaveChanged } from '../../node/files/project-folders.ts';
@@ -17,6 +19,7 @@ import {
   type RunSpecRequest,
   type RunTestRequest,
   type SpecResult,
+  STOP_FILE,
   type WorkerMessage,
 } from './protocol.ts';
 import { stopAtFailedAssertion, watchProcess, whileBusy } from './watch-process.ts';
@@ -27,10 +30,14 @@ const BATCH_SIZE = 500;
 /** A slow run sends a smaller batch after this many ms, so that its progress shows. */
 const BATCH_TIME = 1_000;
 
+/** The time between two checks for the stop file, in ms. */
+const STOP_INTERVAL = 50;
+
 // Fix the umask, because programs can see the permissions of the files that this process creates for them.
 process.umask(0o022);
 watchProcess();
 stopAtFailedAssertion();
+watchStopFile();
 // This process has already opened that directory. The programs under test must not depend on it.
 delete process.env.NODE_COMPILE_CACHE;
 
@@ -47,6 +54,18 @@ process.on('message', (message: ParentMessage) => {
   };
   whileBusy(respond).catch((error) => send(new Redactor(secretsRead()).redact(errorResponse(error))));
 });
+
+/** Makes every simulation end with its history so far once the stop file exists. */
+function watchStopFile(): void {
+  const file = process.env[STOP_FILE]!;
+  delete process.env[STOP_FILE];
+  let nextCheck = 0;
+  THREAD.onProgress = wrapAsHostCode(() => {
+    if (performance.now() < nextCheck) return;
+    if (existsSync(file)) throw new CostError();
+    nextCheck = performance.now() + STOP_INTERVAL;
+  });
+}
 
 async function handle(request: Request): Promise<ResultOf> {
   if (request.type === 'isOutdated') return projectsHaveChanged();

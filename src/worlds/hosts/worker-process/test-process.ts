@@ -1,4 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { MachineError } from '../../../core/errors/machine-error.ts';
@@ -13,6 +14,7 @@ import {
   type Response,
   type ResultOf,
   resultOf,
+  STOP_FILE,
   type WatchdogMessage,
   type WorkerMessage,
 } from './protocol.ts';
@@ -35,6 +37,8 @@ export interface WorkerHandle {
   request<R extends Request>(request: R, onNotification?: NotificationListener): Promise<ResultOf<R>>;
   /** Answers a `message` notification. */
   reply(value: unknown): void;
+  /** Asks the process to end its run. It must not get further requests. A borrowed process does not support this. */
+  stop?(): void;
   /** Kills the process immediately. */
   kill(): void;
 }
@@ -45,6 +49,7 @@ export interface WorkerHandle {
  */
 export class TestProcess implements WorkerHandle {
   private readonly child: ChildProcess;
+  private readonly stopFile: string | undefined;
   private lastLines = '';
   /** The request that awaits its response. */
   private pending: {
@@ -62,6 +67,7 @@ export class TestProcess implements WorkerHandle {
 
   /** `flags` are for Node. `env` is added to this process's environment. */
   constructor(program: URL, flags: readonly string[], env: Readonly<Record<string, string>>) {
+    this.stopFile = env[STOP_FILE];
     this.child = fork(fileURLToPath(program), [], {
       execArgv: [...flags],
       env: { ...process.env, ...env },
@@ -112,13 +118,21 @@ export class TestProcess implements WorkerHandle {
     this.child.send({ type: 'reply', value } satisfies ParentMessage);
   }
 
-  /** Asks the process to end its run and exit. */
   stop(): void {
-    if (this.child.connected) this.child.send({ type: 'stop' } satisfies ParentMessage);
+    if (this.stopFile === undefined) {
+      if (this.child.connected) this.child.send({ type: 'stop' } satisfies ParentMessage);
+      return;
+    }
+    try {
+      writeFileSync(this.stopFile, '', { flag: 'wx' });
+    } catch {
+      this.kill();
+    }
   }
 
   kill(): void {
     this.child.kill('SIGKILL');
+    if (this.stopFile !== undefined) rmSync(this.stopFile, { force: true });
     this.end(new Error('stopped'));
   }
 
