@@ -380,12 +380,14 @@ export const KINDS = declare({
   'disk/lose-unsynced': {
     about:
       'cuts the power: the process ends, and its unsynced writes are lost, cut to a prefix, torn inside a record, or reduced to any subset that the file system allows',
-    // `state` selects one of the possible crash states by index, instead of a random state.
+    // `state` selects one of the possible crash states by index, instead of a random state. `spares` has the patterns of the files
+    // that the kernel has just written back; reductions use it to find the files whose loss a failure needs.
     fields: {
       node: 'node',
       fate: ['lost', 'prefix', 'torn', 'subset'],
       afterCalls: 'count?',
       state: 'index?',
+      spares: 'text?',
     },
     label: 'power loss',
     repair: 'process/start',

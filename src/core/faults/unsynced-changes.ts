@@ -18,6 +18,7 @@ import {
 } from './storage/disk-event.ts';
 import type { DiskSpace } from './storage/disk-space.ts';
 import { chooseCrashPlan } from './storage/draw-plan.ts';
+import type { Spares } from './storage/file-pattern.ts';
 import { applyPlan, lossesOf } from './storage/file-plan.ts';
 import { after, type FlushEntry, Journal, type NameChange } from './storage/journal.ts';
 import { RecentWrites } from './storage/recent-writes.ts';
@@ -278,9 +279,14 @@ export class UnsyncedChanges<File> {
   losePower(
     fate: UnsyncedFate,
     rng: Rng,
-    { now = 0, state }: { now?: number; state?: number | undefined } = {},
+    {
+      now = 0,
+      state,
+      spares,
+    }: { now?: number; state?: number | undefined; spares?: Spares | undefined } = {},
   ): PowerLoss {
     this.writeBack(now);
+    if (spares !== undefined) this.writeBackFiles(spares);
     const held = [...this.files.values()].reduce((sum, file) => sum + file.held, 0);
     invariant(this.held === held, "a disk's undo data is the sum of that of its files", this.held, held);
     const numbers = this.unsyncedNumbers();
@@ -336,6 +342,14 @@ export class UnsyncedChanges<File> {
     const isExpired = ({ time }: Stamp) => time <= flushed - dataAfter;
     for (const [file, { changes }] of this.files)
       if (changes.length === 0 || isExpired(changes[0]!)) this.settle(file, isExpired);
+  }
+
+  /** Makes the data and the names of some files durable. */
+  private writeBackFiles(isChosen: Spares): void {
+    for (const id of [...this.files.keys()])
+      if (isChosen(this.options.nameOf(id))) this.settle(id, () => true);
+    const last = this.journal.names.findLast(({ change }) => change.path && isChosen(change.path()));
+    if (last !== undefined) this.journal.commit(({ number }) => number <= last.number);
   }
 
   /** Returns the names and bytes that a plan loses. */

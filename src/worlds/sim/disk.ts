@@ -14,6 +14,7 @@ import {
   mergeFiles,
 } from '../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../core/faults/storage/disk-space.ts';
+import type { Spares } from '../../core/faults/storage/file-pattern.ts';
 import { type PowerLoss, UnsyncedChanges } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
@@ -174,9 +175,14 @@ export class SimDisk implements MachineDisk {
     return { digests: digests.map((digest, i) => `${this.settled}${i === 0 ? '' : digest}`), isComplete };
   }
 
-  losePower(fate: UnsyncedFate, state?: number): PowerLoss {
+  losePower(fate: UnsyncedFate, state?: number, spares?: Spares): PowerLoss {
     const isOrdered = (fate !== 'subset' && state === undefined) || this.policy.sabotage !== undefined;
     const outcome = isOrdered || this.unsynced.length === 0 ? this.keepPrefix(fate) : this.keepSubset(state);
+    for (const file of spares ? [...this.platter.keys(), ...this.cache.keys()].filter(spares) : []) {
+      const text = this.cache.get(file);
+      if (text === undefined) this.platter.delete(file);
+      else this.platter.set(file, text);
+    }
     const lost = this.revert();
     this.syncQueue.losePower();
     return lost.length === 0 ? outcome : { ...outcome, lost: abridge(lost) };

@@ -6,6 +6,7 @@ import type { SingleProcessFault } from '../../core/faults/single-process.ts';
 import type { Damage } from '../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
 import type { DiskObservers, FileRanges } from '../../core/faults/storage/disk-event.ts';
+import type { Spares } from '../../core/faults/storage/file-pattern.ts';
 import type { Traffic } from './traffic.ts';
 
 /** The interface through which faults act on a machine's disk. */
@@ -22,7 +23,7 @@ export interface MachineDisk {
    * Discards unsynced changes according to `fate`, or else selects the entry `state` of `crashStates`. Returns the outcome for the
    * history.
    */
-  losePower(fate: UnsyncedFate, state?: number): unknown;
+  losePower(fate: UnsyncedFate, state?: number, spares?: Spares): unknown;
   /** Makes all changes durable, as sync(2) does. Actors have no such call. */
   syncAll?(): void;
   /** May evict the pages that failed syncs marked clean. Returns the bytes that reverted. */

@@ -5,6 +5,7 @@ import { type Damage, matchesFile } from '../../../core/faults/storage/corruptio
 import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import { type DiskObservers, type FileRanges, notify } from '../../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
+import type { Spares } from '../../../core/faults/storage/file-pattern.ts';
 import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
@@ -145,11 +146,15 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
   }
 
   /** Simulates a power loss. The result names the file system, because each file system loses different changes. */
-  losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem: FileSystemKind } {
+  losePower(
+    fate: UnsyncedFate,
+    state?: number,
+    spares?: Spares,
+  ): PowerLoss & { readonly fileSystem: FileSystemKind } {
     this.pending.losePower();
     const { onEvent, random, now } = this.options;
     const before = onEvent === undefined ? [] : this.sizedFiles();
-    const loss = this.unsynced.losePower(fate, random, { now: now(), state });
+    const loss = this.unsynced.losePower(fate, random, { now: now(), state, spares });
     if (onEvent !== undefined) for (const lost of lossesOf(before, this.sizedFiles())) onEvent(lost);
     return { fileSystem: this.kind, ...loss };
   }

@@ -7,6 +7,7 @@ import { findFaultDeclaration } from '../../../core/faults/kinds.ts';
 import { REPAIRS } from '../../../core/faults/repair.ts';
 import { rollsBack } from '../../../core/faults/sabotage/disk-sabotage.ts';
 import { LATE_LOSS } from '../../../core/faults/storage/disk-event.ts';
+import { sparedBy } from '../../../core/faults/storage/file-pattern.ts';
 import { NO_MAINTENANCE, unhandledFault } from '../../../core/faults/worlds.ts';
 import type { Machine } from '../machine.ts';
 import { resetConnections } from '../reset.ts';
@@ -158,7 +159,11 @@ function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-
   let isDelayed = false;
   const outcome = injectFatal(machine, sim, fault, () => {
     machine.kill(false);
-    const value = machine.disk.losePower(fault.fate, fault.state);
+    const value = machine.disk.losePower(
+      fault.fate,
+      fault.state,
+      fault.spares ? sparedBy(fault.spares) : undefined,
+    );
     // The next fault may trigger this delayed power loss. Report the loss in a separate event, so that it does not come between that
     // fault's invocation and completion.
     if (isDelayed) sim.at(sim.now, () => sim.observer({ f: LATE_LOSS, node: machine.id, value }));

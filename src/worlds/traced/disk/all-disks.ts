@@ -25,10 +25,10 @@ export function allDisks(traced: () => readonly MachineDisk[], simulated: Machin
     observers: simulated.observers,
     unsyncedData: () => mergeFiles(all().flatMap((disk) => disk.unsyncedData())),
     crashStates,
-    losePower(fate, state) {
+    losePower(fate, state, spares) {
       const states = state === undefined ? [] : crashStates().states;
       const [, ...lost] = all().map((disk, i) =>
-        disk.losePower(fate, states[(state ?? 0) % states.length]?.[i]),
+        disk.losePower(fate, states[(state ?? 0) % states.length]?.[i], spares),
       );
       return lost.length === 1 ? lost[0] : lost;
     },

@@ -8,6 +8,7 @@ import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import type { ByteRange, DiskObservers, FileRanges } from '../../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
+import type { Spares } from '../../../core/faults/storage/file-pattern.ts';
 import { type PowerLoss, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -118,14 +119,18 @@ export abstract class TrackedDisk implements MachineDisk {
     });
   }
 
-  losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem: FileSystemKind } {
+  losePower(
+    fate: UnsyncedFate,
+    state?: number,
+    spares?: Spares,
+  ): PowerLoss & { readonly fileSystem: FileSystemKind } {
     const { memory, random, fileSystem, now, onPowerLoss } = this.options;
     return outside(() => {
       // Empty the directory instead of recreating it, because snapshots need its inode to stay the same.
       mkdirSync(memory, { recursive: true });
       for (const name of readdirSync(memory)) removeTree(`${memory}/${name}`);
       for (const id of this.tracked.keys()) this.unmap(id);
-      const loss = this.unsynced.losePower(fate, random, { now: now(), state });
+      const loss = this.unsynced.losePower(fate, random, { now: now(), state, spares });
       this.closeCleanFiles();
       onPowerLoss();
       return { fileSystem, ...loss };
