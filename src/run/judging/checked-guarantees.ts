@@ -4,9 +4,11 @@ import type { BlindSpot, Checker, Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
 import { ACROSS_NODES, appliesTo, guaranteesFor } from '../../../workloads/guarantees/checkers-for.ts';
 import { hasMovedSession } from '../../../workloads/guarantees/moving-sessions.ts';
+import { workloads } from '../../../workloads/index.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { LIVENESS, promisesInTime } from '../../core/world/liveness.ts';
+import { own } from '../../core/world/own.ts';
 import { isPath } from '../user-files/user-module.ts';
 
 /** A goal, so it is a blind spot only if no run of a test reaches it. */
@@ -18,7 +20,7 @@ const NO_MOVES = 'no session had successful operations on two nodes';
  * ledger leaves open is not checked.
  */
 export function withCheckedGuarantees(
-  { system, workload, workloadOptions, liveness }: SystemTest,
+  { spec, system, workload, workloadOptions, liveness }: SystemTest,
   history: History,
   checkers: readonly Checker[],
   verdicts: readonly Verdict[],
@@ -30,6 +32,11 @@ export function withCheckedGuarantees(
   // Nothing is known about the checkers of a user's workload, unless it says what they check.
   const declared =
     isPath(workload.name) && !workload.checks ? all.filter((name) => verdictsOn(name).length > 0) : all;
+  // The declarations of a built-in system are not the user's claims.
+  const isOwn = isPath(spec.system) && !isPath(workload.name);
+  const impossible = system.guarantees.safety.filter(
+    (name) => isOwn && declared.includes(name) && verdictsOn(name).length === 0 && !canCheck(system, name),
+  );
   const needsMoves = verdictsOn(ACROSS_NODES).length > 0;
   const lacksMoves = needsMoves && !hasMovedSession(history);
   const lacksUpdates = hasEffectiveUpdate(history) === false;
@@ -38,7 +45,9 @@ export function withCheckedGuarantees(
     (name === ACROSS_NODES && lacksMoves) ||
     ledger.some(({ guarantees }) => guarantees?.[name] === false);
   const guarantees = Object.fromEntries(
-    declared.map((name) => [name, isDecided(verdictsOn(name)) && !isDoubted(name)]),
+    declared
+      .filter((name) => !impossible.some((one) => one === name))
+      .map((name) => [name, isDecided(verdictsOn(name)) && !isDoubted(name)]),
   );
   const spots = [...new Set([...guaranteesFor(workload.name, workloadOptions.guarantees), ...properties])]
     .filter((name) => appliesTo(workload.name, name) && verdictsOn(name).length === 0)
@@ -54,6 +63,12 @@ export function withCheckedGuarantees(
     if (verdict.checker !== 'evidence') return verdict;
     const { vacuous, names } = blindSpotVerdictFields([
       ...spots,
+      ...impossible.map((name) =>
+        blindSpot(
+          `unchecked-guarantee:${name}`,
+          `the system declares ${name}, but serves no workload that can test it`,
+        ),
+      ),
       ...misspelled(system),
       ...blindSpotsIn(verdict),
     ]);
@@ -67,6 +82,18 @@ export function withCheckedGuarantees(
         names: { ...verdict.names, ...names, [NO_MOVES]: `unchecked-guarantee:${ACROSS_NODES}` },
       }),
     };
+  });
+}
+
+/** Whether a guarantee applies to some workload of a system. Nothing is known about the user's own workloads. */
+function canCheck({ serves }: SystemTest['system'], guarantee: string): boolean {
+  return Object.keys(serves).some((name) => {
+    const workload = own(workloads, name);
+    return (
+      workload === undefined ||
+      appliesTo(name, guarantee) ||
+      workload.checks?.some((one) => one === guarantee)
+    );
   });
 }
 
