@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import type * as z from 'zod';
 import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
-import { writeAtomically } from './atomic-write.ts';
+import { renameWithRetries, writeAtomically } from './atomic-write.ts';
 import { makeFolders } from './make-folders.ts';
 import { textIn } from './plain-file.ts';
 import { withStoreErrors } from './store-error.ts';
@@ -23,14 +23,21 @@ export class LearnedFile<Data extends object> {
     this.path = join(store, LEARNED, `${name}.json`);
   }
 
-  /** Returns undefined if the file is missing. Throws a `UsageError` if it is damaged or from a newer release. */
+  /** Returns undefined if the file is missing. Throws a `UsageError` if it is from a newer release, or if it is damaged, which also sets it aside. */
   read(path = this.path): Data | undefined {
     const text = textIn(path);
     if (text === undefined) return undefined;
     const json = parseJson(text);
     const { data } = this.schema.safeParse(json);
-    const problem = newerVersionError('campaign', json) ?? (data === undefined && 'the file is damaged');
-    if (problem) throw new UsageError(`${path}: ${problem}; delete it, and a campaign will write it again`);
+    const tooNew = newerVersionError('campaign', json);
+    if (tooNew) throw new UsageError(`${path}: ${tooNew}; delete it, and a campaign will write it again`);
+    if (data === undefined) {
+      // A job that restores this directory from its cache would otherwise fail every night.
+      withStoreErrors(this.store, () => renameWithRetries(path, `${path}.damaged`));
+      throw new UsageError(
+        `${path}: the file is damaged, and was renamed; run the command again to continue without it`,
+      );
+    }
     return data;
   }
 
