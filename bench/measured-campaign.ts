@@ -1,10 +1,10 @@
 import { readCampaign } from '../src/core/spec/campaign/campaign-file.ts';
 import { RunPool } from '../src/run/pool/run-pool.ts';
 import { registry } from '../src/run/registry.ts';
-import type { Executor } from '../src/search/campaign/chunk.ts';
-import { localExecutor, performChunk } from '../src/search/campaign/local-executor.ts';
 import { CampaignRun } from '../src/search/campaign/run-campaign.ts';
 import { Driver } from '../src/search/driver.ts';
+import type { Executor } from '../src/search/executor/chunk.ts';
+import { localExecutor, performChunk } from '../src/search/executor/local-executor.ts';
 import { Store } from '../src/store/store.ts';
 
 /** Runs of a usual length: raft for 10 s under a swarm of faults. How many is written behind it. */

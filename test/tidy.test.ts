@@ -73,6 +73,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/worlds/compose': [...UNDER_WORLDS, 'src/core/spec', ...worlds('servers', 'local')],
   'src/systems': ['histories', ...BASICS, ...worlds('servers', 'stdio/maelstrom')],
   'src/store': ['histories', 'checkers', 'src/core', 'src/version.ts'],
+  // Findings perform no run, and read no store.
+  'src/findings': ['histories', 'checkers', 'src/core', 'src/report', 'src/run', 'src/worlds/local'],
   'src/report': ['histories', 'checkers', 'src/core'],
   'src/report/browser': ['src/core/faults'],
 };

@@ -70,7 +70,7 @@ export async function measure(
   const find = firstFind();
   const lines = linesIn(store);
   const end = find === undefined ? result.runs : lines.findIndex(({ run }) => run === find.run) + 1;
-  const runs = lines.slice(0, end).filter(({ isTrial }) => !isTrial);
+  const runs = lines.slice(0, end).filter(({ origin }) => !origin);
   return {
     store,
     seconds: (find ?? result).seconds,

@@ -26,7 +26,7 @@ export async function measureRepeats(
   const args = [`./${subject.module}`, '--seed', String(seed)];
   sample(await search({ checkout, args, store, budget, poll: POLL, isEnough: sample }));
   const lines = linesIn(store);
-  const runs = costs.map((cost, i) => ({ ...lines[i]!, cost })).filter(({ isTrial }) => !isTrial);
+  const runs = costs.map((cost, i) => ({ ...lines[i]!, cost })).filter(({ origin }) => !origin);
   const [first, ...repeats] = runs.filter(({ kinds }) => kinds?.includes('crashed'));
   if (first === undefined) throw new Error(`no run in ${store} has crashed`);
   return {

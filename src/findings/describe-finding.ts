@@ -1,17 +1,18 @@
+import { pathFrom } from '../core/runtime/path-from.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
 import { isPath } from '../run/user-files/user-module.ts';
-import { type Cause, dependsOnFaults, effectiveFaults } from './cause.ts';
-import { pathFrom } from './entry.ts';
+import { type Cause, dependsOnFaults, effectiveFaults, type Variant } from './cause.ts';
+import { classesOf, type FaultClass, NO_FAULT, severityOf, worstClassOf } from './fault-classes.ts';
 import type { Finding, Reduction } from './finding.ts';
-import type { KnownCauses } from './known.ts';
+import type { KnownBugs } from './known.ts';
 import { isSmaller, type RunSummary } from './run-summary.ts';
-import { type Sighting, type Traits, traitsOf, untriaged, type Variant } from './traits.ts';
+import { type Sighting, type Traits, traitsOf, untriaged } from './traits.ts';
 
 /** The system that a run has tested. */
 export type Tested = Pick<TestSpec, 'system' | 'bugs'>;
 
 /** Runs of one finding that share a cause and its traits, or the run to which one of them was reduced. */
-export interface Evidence {
+export interface Source {
   readonly spec: Tested;
   readonly count: number;
   readonly cause: Cause;
@@ -19,13 +20,16 @@ export interface Evidence {
   /** The distinct lists of faults that preceded the symptom. */
   readonly faultLists: ReadonlyMap<string, readonly string[]>;
   readonly reduction?: Reduction | undefined;
+  /** The `commonPattern` of the messages of a crash. */
+  readonly message: string | undefined;
+  readonly isUndecided?: boolean | undefined;
   /** For a consequence, the runs of the failure that explains it. */
-  readonly primary?: Evidence | undefined;
+  readonly primary?: Source | undefined;
 }
 
 interface Seen extends Sighting {
   readonly variant: Variant;
-  readonly evidence: Evidence;
+  readonly source: Source;
 }
 
 /** The fields of a finding that follow from its runs alone. */
@@ -41,15 +45,16 @@ export function variantsIn({ kind, summary, variants = [{ kind, summary }] }: Ca
 }
 
 /** Describes a finding by its runs. If its entry in the known-findings file does not cover some of them, only those count. */
-export function describeFinding(id: string, evidence: readonly Evidence[], known: KnownCauses): Finding {
-  const seen = evidence.toSorted((a, b) => (isBetterRun(a.fastest, b.fastest) ? -1 : 1)).flatMap(sightingsOf);
-  const all = seen.filter((one) => one.evidence.primary === undefined);
-  const entry = evidence[0]!.fastest.valid === 'crashed' ? undefined : known.entry(id);
-  const accepted = ({ evidence: { cause } }: Seen) => known.accepted(cause).find((one) => one.id === id);
+export function describeFinding(id: string, sources: readonly Source[], known: KnownBugs): Finding {
+  const seen = sources.toSorted((a, b) => (isBetterRun(a.fastest, b.fastest) ? -1 : 1)).flatMap(sightingsOf);
+  const all = seen.filter((one) => one.source.primary === undefined);
+  const entry = sources[0]!.fastest.valid === 'crashed' ? undefined : known.entry(id);
+  const accepted = ({ source: { cause } }: Seen) =>
+    dependsOnFaults(cause) ? known.accepted(cause).find((one) => one.id === id) : undefined;
   const uncovered = entry === undefined ? [] : untriaged(entry, all, (one) => accepted(one)?.symptom);
   const counted = uncovered.length > 0 ? uncovered : all;
   const consequences = uncovered.length > 0 ? [] : seen.filter((one) => !all.includes(one));
-  const restarts = consequences.filter((one) => one.evidence.cause.restartsAfter !== undefined);
+  const restarts = consequences.filter((one) => one.source.cause.restartsAfter !== undefined);
   const failedRestarts = [
     ...new Map(restarts.toReversed().map(({ symptom, variant }) => [symptom, variant.summary])).values(),
   ];
@@ -57,6 +62,8 @@ export function describeFinding(id: string, evidence: readonly Evidence[], known
     const { documented, ...facts } = factsOf(sightings);
     const isKnown = entry !== undefined && uncovered.length === 0;
     const { needs: faultClass = facts.faultClass, settings = [] } = accepted(sightings[0]!) ?? {};
+    const resembles =
+      entry || documented ? [] : known.resemblances(sightings[0]!.source.cause, facts.neededFiles);
     const kinds = [...counted, ...consequences].map(({ variant }) => variant.kind).sort();
     return {
       id,
@@ -67,8 +74,10 @@ export function describeFinding(id: string, evidence: readonly Evidence[], known
       kinds: [...new Set([...facts.kinds, ...kinds])],
       traits: traitsOf(all),
       ...(uncovered.length > 0 && { untriaged: traitsOf(uncovered) }),
+      ...(isKnown && sources.some(({ isUndecided }) => isUndecided) && { isUndecided: true }),
+      ...(resembles.length > 0 && { resembles }),
       ...(failedRestarts.length > 0 && { failedRestarts }),
-      also: [...new Set(evidence.map(({ cause }) => cause.id))].filter((other) => other !== id).sort(),
+      also: [...new Set(sources.map(({ cause }) => cause.id))].filter((other) => other !== id).sort(),
       reference: isKnown ? [entry.reason, entry.link].filter(Boolean).join(' ') : documented?.source,
     };
   };
@@ -89,26 +98,39 @@ export function describeFinding(id: string, evidence: readonly Evidence[], known
   return { ...describe(counted), byFrame };
 }
 
-function sightingsOf(evidence: Evidence): Seen[] {
-  const { spec, fastest, cause } = evidence;
+function sightingsOf(source: Source): Seen[] {
+  const { spec, fastest, cause, message: messages } = source;
   const tests = cause.test ?? (isPath(spec.system) ? pathFrom('.', spec.system) : undefined);
-  return variantsIn(cause).map((variant) => {
+  const hasFaults = cause.lost !== undefined && dependsOnFaults(cause) && source.reduction === undefined;
+  const after = hasFaults ? classesOf(effectiveFaults(cause)).join(', ') || NO_FAULT : undefined;
+  const files = hasFaults && cause.lost.length > 0 ? cause.lost : [undefined];
+  const mildestClass = dependsOnFaults(cause) ? undefined : mildestClassIn([source]);
+  return variantsIn(cause).flatMap((variant) => {
     // The kind of an unknown verdict is a sentence, whose wording may change.
     const kinds = fastest.valid === false ? variant.kind : undefined;
     const { frame: frames, error: errors, difference: differences, request: requests } = variant;
-    return {
+    const traits = { kinds, frames, errors, messages, differences, requests, tests, after };
+    return files.map((lost) => ({
       symptom: cause.symptom,
-      traits: { kinds, frames, errors, differences, requests, tests },
+      mildestClass,
+      traits: { ...traits, lost },
       variant,
-      evidence,
-    };
+      source,
+    }));
   });
+}
+
+/** The class of the worst fault in the run with the mildest faults. */
+function mildestClassIn(sources: readonly Source[]): FaultClass | undefined {
+  return sources
+    .flatMap(({ faultLists }) => [...faultLists.values()].map(worstClassOf))
+    .sort((a, b) => severityOf(a) - severityOf(b))[0];
 }
 
 /** Describes a finding by the smallest of these sightings, which begin with the fastest run. */
 function factsOf(sightings: readonly Seen[]): Facts {
   const [smallest] = sightings
-    .flatMap(({ evidence: { reduction }, variant }) => (reduction ? { ...reduction, variant } : []))
+    .flatMap(({ source: { reduction }, variant }) => (reduction ? { ...reduction, variant } : []))
     .sort(
       (a, b) =>
         Number(a.isUnfinished ?? false) - Number(b.isUnfinished ?? false) ||
@@ -118,23 +140,21 @@ function factsOf(sightings: readonly Seen[]): Facts {
         a.cause!.faults.length - b.cause!.faults.length ||
         a.events! - b.events!,
     );
-  const { spec, fastest, cause: observed } = sightings[0]!.evidence;
+  const { spec, fastest, cause: observed } = sightings[0]!.source;
   const cause = smallest?.cause ?? observed;
   const { kind, summary, isQuoted } = (smallest ?? sightings[0]!).variant;
-  const evidence = [...new Set(sightings.map((one) => one.evidence))];
-  const runs = evidence.reduce((sum, { count }) => sum + count, 0);
+  const sources = [...new Set(sightings.map((one) => one.source))];
+  const runs = sources.reduce((sum, { count }) => sum + count, 0);
   const remaining = effectiveFaults(cause);
   // A run without one of the remaining faults proves that the finding does not need it.
-  const [faults = remaining] = evidence
+  const [faults = remaining] = sources
     .flatMap(({ faultLists }) => [...faultLists.values()])
     .filter((list) => list.length < remaining.length && list.every((name) => remaining.includes(name)))
     .sort((a, b) => a.length - b.length || (a.join() < b.join() ? -1 : 1));
   const isInconclusive = smallest && faults.length > 1 && (smallest.isInconclusive || faults !== remaining);
   const reduction = smallest?.isUnfinished ? 'unfinished' : isInconclusive ? 'inconclusive' : undefined;
-  const upstream = new Map(
-    evidence.flatMap(({ cause: { upstream: bug } }) => (bug ? [[bug.link, bug]] : [])),
-  );
-  const { settings = [], needs } = smallest ?? {};
+  const upstream = new Map(sources.flatMap(({ cause: { upstream: bug } }) => (bug ? [[bug.link, bug]] : [])));
+  const { settings = [], needs, files } = smallest ?? {};
   const early = faults.filter((name) => !cause.afterLoss?.includes(name));
   return {
     system: spec.system,
@@ -148,13 +168,17 @@ function factsOf(sightings: readonly Seen[]): Facts {
     needs: [...early, ...(observed.trigger === undefined ? [] : [observed.trigger]), ...settings],
     ...(needs !== undefined && dependsOnFaults(cause) && { faultClass: needs }),
     ...(settings.length > 0 && { settings }),
-    ...(smallest && cause.files && { files: cause.files }),
+    ...(needs !== undefined &&
+      !dependsOnFaults(cause) &&
+      !smallest?.isInconclusive && { mildestClass: mildestClassIn(sources) }),
+    ...(files && { neededFiles: files }),
+    ...(smallest && (files ?? cause.files) && { files: files ?? cause.files }),
     isReduced: (smallest !== undefined && reduction === undefined) || observed.trigger !== undefined,
     ...(reduction && { reduction }),
     ...(upstream.size > 0 && { upstream: [...upstream.values()] }),
     count: runs || 1,
-    ...(runs === 0 && fastest.isProbe && { isProbeOnly: true }),
-    ...(runs === 0 && fastest.isRecurrence && { isReplayOnly: true }),
+    ...(runs === 0 && fastest.origin === 'probe' && { isProbeOnly: true }),
+    ...(runs === 0 && fastest.origin === 'series' && { isReplayOnly: true }),
     fastest,
     smallest: smallest?.run ?? fastest.run,
     documented: cause.documented,

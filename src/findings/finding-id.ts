@@ -14,13 +14,20 @@ export function documentedId(subject: string, source: string): string {
   return findingId(subject, 'documented', source);
 }
 
-/** The ID of a symptom that needs a class of faults, and the settings with these names. */
+/** The ID of a symptom that needs a class of faults, the settings with these names, and the loss of the files with these patterns. */
 export function classId(
   subject: string,
   symptom: string,
   faultClass: FaultClass,
   settings: readonly string[] = [],
+  files: readonly string[] = [],
 ): string {
   const faults = faultClass === NO_FAULT ? [] : [faultClass === CRASH ? KILL : faultClass];
-  return findingId(subject, symptom, ...faults, ...settings.toSorted().map((name) => `setting ${name}`));
+  return findingId(
+    subject,
+    symptom,
+    ...faults,
+    ...settings.toSorted().map((name) => `setting ${name}`),
+    ...files.toSorted().map((pattern) => `file ${pattern}`),
+  );
 }

@@ -23,6 +23,10 @@ export interface Reduction {
   readonly needs?: FaultClass | undefined;
   /** The drawn server settings without which the symptom did not appear. */
   readonly settings?: readonly string[] | undefined;
+  /** If it needs a power loss, the patterns of the files whose loss it needs. */
+  readonly files?: readonly string[] | undefined;
+  /** Set if no replay with a verdict has shown whether the failure is known. */
+  readonly isUndecided?: true | undefined;
   /** Set if its time ran out, so that the symptom may not need all of the remaining faults. */
   readonly isUnfinished?: true | undefined;
   /** Set if the symptom is so rare that a passing trial with fewer or milder faults is no evidence. */
@@ -60,13 +64,21 @@ export interface Finding {
   readonly traits: Traits;
   /** If the known-findings file has this ID, the traits that its entry does not cover. The other fields then describe only their runs. */
   readonly untriaged?: Traits | undefined;
+  /** Set if its entry may cover some of its runs, but the replay that should show this had no verdict, or never ran. */
+  readonly isUndecided?: true | undefined;
+  /** For a new finding, the entries with its symptom, each with a difference. */
+  readonly resembles?: readonly string[] | undefined;
   /** The faults and settings that the finding needs. Unless `isReduced`, these are the faults that preceded it in one of its runs. */
   readonly needs: readonly string[];
   /** The class of faults that is part of its identity, once a reduction or the known-findings file has established it. */
   readonly faultClass?: FaultClass | undefined;
+  /** The mildest class of faults that has shown it, if that is no part of its identity and a conclusive reduction has looked for it. */
+  readonly mildestClass?: FaultClass | undefined;
   /** The drawn settings among `needs`. Without a reduction, the names in its entry. */
   readonly settings?: readonly string[] | undefined;
-  /** The patterns of the files that lost unsynced changes in the reduced run. */
+  /** See `Reduction.files`. */
+  readonly neededFiles?: readonly string[] | undefined;
+  /** The needed files or, in the campaigns of releases up to 0.10.0, the patterns of all files that the reduced run lost. */
   readonly files?: readonly string[] | undefined;
   readonly isReduced: boolean;
   /** Why a reduction has left it open which faults are needed. */
@@ -91,4 +103,9 @@ export interface Finding {
   readonly also: readonly string[];
   /** The reason from the known-findings file, or the source that documents the weakness. */
   readonly reference?: string | undefined;
+}
+
+/** Whether a reduction has found the evidence that an entry records. More trials would not improve an inconclusive result. */
+export function hasEvidence({ isReduced, reduction }: Finding): boolean {
+  return isReduced || reduction === 'inconclusive';
 }

@@ -1,12 +1,14 @@
 import { type Cause, dependsOnFaults, effectiveFaults, isConsequence, isWrongData } from './cause.ts';
-import { describeFinding, type Evidence, isBetterRun, type Tested, variantsIn } from './describe-finding.ts';
-import type { KnownFinding } from './entry.ts';
+import { compare, isCovered, signatureOf } from './compare.ts';
+import { describeFinding, isBetterRun, type Source, type Tested, variantsIn } from './describe-finding.ts';
+import type { Entry } from './entry.ts';
 import { classesOf, NO_FAULT, worstClassOf } from './fault-classes.ts';
 import type { Finding, Reduction } from './finding.ts';
 import { classId, documentedId } from './finding-id.ts';
-import { hasSettings, KnownCauses } from './known.ts';
-import { isSmaller, type RunSummary } from './run-summary.ts';
-import { broadKey, coveringKeys, ISOLATION, normalized } from './symptom.ts';
+import { KnownBugs } from './known.ts';
+import { commonPattern, normalized } from './messages.ts';
+import { isCounted, isSmaller, type RunSummary } from './run-summary.ts';
+import { broadKey, coveringKeys, ISOLATION } from './symptom.ts';
 
 /** The runs that share a case and its traits. */
 interface Group {
@@ -18,6 +20,8 @@ interface Group {
   count: number;
   cause: Cause;
   fastest: RunSummary;
+  /** The `commonPattern` of their messages. */
+  message: string | undefined;
   readonly faultLists: Map<string, readonly string[]>;
 }
 
@@ -28,7 +32,7 @@ const KEPT_RUNS = 3;
 export class Findings {
   /** The results of the judged failures, under any distinct keys. */
   readonly reductions = new Map<string, Reduction>();
-  readonly known: KnownCauses;
+  readonly known: KnownBugs;
   private readonly groups = new Map<string, Group>();
   private readonly reductionsByCase = new Map<string, Map<string, Reduction>>();
   /** The former IDs of each crash. Earlier releases named a crash without a message by its last output, which varies between runs. */
@@ -38,8 +42,8 @@ export class Findings {
   private readonly keptRuns = new Map<string, number>();
   private cached: readonly Finding[] | undefined;
 
-  constructor(entries: readonly KnownFinding[] = []) {
-    this.known = new KnownCauses(entries, this.reductions);
+  constructor(entries: readonly Entry[] = []) {
+    this.known = new KnownBugs(entries, this.reductions);
   }
 
   /** Counts a failing run. Returns the findings that it is the first to show, or the first to show beyond what is known. */
@@ -58,6 +62,7 @@ export class Findings {
         count: 0,
         cause,
         fastest: line,
+        message: cause.message,
         faultLists: new Map(),
       };
       this.groups.set(key, group);
@@ -69,7 +74,8 @@ export class Findings {
           cause.id,
           new Set([...(this.formerCrashIds.get(cause.id) ?? []), ...(cause.formerIds ?? [])]),
         );
-      if (!line.isProbe && !line.isRecurrence) group.count++;
+      if (isCounted(line)) group.count++;
+      group.message &&= commonPattern(group.message, cause.message ?? '');
       // The kills of a native run are steps of its client.
       if (!line.native) group.faultLists.set(effectiveFaults(cause).join(), effectiveFaults(cause));
       if (isBetterRun(line, group.fastest)) Object.assign(group, { cause, fastest: line });
@@ -99,6 +105,16 @@ export class Findings {
     });
   }
 
+  /** Adds the result of a judgement. Those without a cause share a record for each case, so that the records do not grow with their number. */
+  record(reduction: Reduction): void {
+    const { of, cause, isUndecided, explainedBy = isUndecided ? 'undecided' : 'known' } = reduction;
+    const key = `${of}: ${cause === undefined ? explainedBy : this.reductions.size}`;
+    const earlier = this.reductions.get(key);
+    const sum = (field: 'trials' | 'took') => (reduction[field] ?? 0) + (earlier?.[field] ?? 0);
+    const sums = { trials: sum('trials'), took: sum('took'), repeats: 1 + (earlier?.repeats ?? 0) };
+    this.addReduction(key, cause === undefined ? { ...reduction, ...sums } : reduction);
+  }
+
   addReduction(key: string, reduction: Reduction): void {
     this.reductions.set(key, reduction);
     const of = reduction.of ?? key;
@@ -107,13 +123,22 @@ export class Findings {
     this.cached = undefined;
   }
 
-  /** Identifies the failures that the same known causes can explain, so that judging one of them says much about the others. */
+  /** Identifies the failures that the same known bugs can explain, so that judging one of them says much about the others. */
   caseOf(cause: Cause): string {
     if (!dependsOnFaults(cause) && !cause.documented) return cause.id;
     const settings = this.known
       .accepted(cause)
-      .filter((one) => one.settings.length > 0 && hasSettings(cause, one.settings));
-    const parts = [cause.id, ...classesOf(effectiveFaults(cause)), ...settings.map(({ id }) => id)];
+      .filter(
+        (one) =>
+          one.settings.length > 0 &&
+          compare(one, { symptom: cause.symptom, settings: signatureOf(cause).settings }) !== 'other',
+      );
+    const parts = [
+      cause.id,
+      ...classesOf(effectiveFaults(cause)),
+      ...settings.map(({ id }) => id),
+      ...(cause.lost ?? []),
+    ];
     return [...parts, ...(cause.documented ? [cause.symptom] : [])].join(', ');
   }
 
@@ -124,8 +149,13 @@ export class Findings {
     return [...new Set([...own, ...(former && former.of === undefined ? [former] : [])])];
   }
 
+  /** Whether replays have decided a failure of this cause's case. */
+  isJudged(cause: Cause): boolean {
+    return this.reductionsOf(cause).some(({ isUndecided }) => !isUndecided);
+  }
+
   /** The entry that covers a cause by its ID. */
-  entryOf(cause: Cause): KnownFinding | undefined {
+  entryOf(cause: Cause): Entry | undefined {
     const crashIds = this.formerCrashIds.get(cause.id);
     return this.known.entryWithIdOf(cause, crashIds && [...(cause.formerIds ?? []), ...crashIds].sort());
   }
@@ -155,8 +185,8 @@ export class Findings {
   /** All findings: wrong data, crashes of the system, outages, crashed runs, and then unknown verdicts. Ties go to the faster replay. */
   get all(): readonly Finding[] {
     if (this.cached !== undefined) return this.cached;
-    const byId = new Map<string, Evidence[]>();
-    const add = (id: string, evidence: Evidence) => byId.set(id, [...(byId.get(id) ?? []), evidence]);
+    const byId = new Map<string, Source[]>();
+    const add = (id: string, source: Source) => byId.getOrInsert(id, []).push(source);
     const placed = new Set<Reduction>();
     for (const group of [...this.groups.values()].sort((a, b) =>
       isBetterRun(a.fastest, b.fastest) ? -1 : 1,
@@ -169,7 +199,7 @@ export class Findings {
         placed.add(reduction);
         const own = this.known.findingOf(reduction);
         // The reduced failure may turn out to be another bug than the other failures of its case.
-        const moved = own === id || original.isProbe || original.isRecurrence ? 0 : 1;
+        const moved = own !== id && isCounted(original) ? 1 : 0;
         count -= moved;
         add(own, {
           spec: group.spec,
@@ -177,13 +207,14 @@ export class Findings {
           cause,
           fastest: original,
           reduction,
+          message: cause.message,
           faultLists: new Map([['', effectiveFaults(cause)]]),
         });
       }
-      add(id, { ...group, count: Math.max(0, count) });
+      add(id, { ...group, count: Math.max(0, count), isUndecided: this.isUndecided(group, id) });
     }
     this.cached = [...byId]
-      .map(([id, evidence]) => describeFinding(id, evidence, this.known))
+      .map(([id, sources]) => describeFinding(id, sources, this.known))
       .sort((a, b) => rankOf(a) - rankOf(b) || a.fastest.events - b.fastest.events || (a.id < b.id ? -1 : 1));
     return this.cached;
   }
@@ -202,7 +233,7 @@ export class Findings {
   }
 
   /** The known findings of these subjects that no run has shown. */
-  unseen(subjects: ReadonlySet<string>): KnownFinding[] {
+  unseen(subjects: ReadonlySet<string>): Entry[] {
     const seen = new Set(this.all.map(({ id }) => id));
     for (const { cause } of this.groups.values()) {
       for (const id of [cause.id, ...(cause.formerIds ?? [])]) seen.add(id);
@@ -227,25 +258,30 @@ export class Findings {
     if (former !== undefined) return this.known.findingOf(former);
     if (!dependsOnFaults(cause)) return cause.id;
     const worst = worstClassOf(effectiveFaults(cause));
-    const covering = coveringKeys(cause.symptom);
     // Without a replay, nothing can show that a failure does without its worst fault.
-    const [suspect] = this.known
+    const suspect = this.known
       .suspectsOf(cause)
-      .filter(
-        ({ needs, symptom }) =>
-          isReplayable || (covering.includes(symptom) && (needs === worst || needs === NO_FAULT)),
+      .find(
+        (bug) =>
+          isReplayable || (isCovered(bug, signatureOf(cause)) && [worst, NO_FAULT].includes(bug.needs)),
       );
     if (suspect !== undefined) return suspect.id;
     const explained = reductions.flatMap(({ explainedBy }) => explainedBy ?? []).sort();
     const reduced = reductions.flatMap((one) => (one.cause ? this.known.findingOf(one) : [])).sort();
-    const ids = covering.map((key) => classId(cause.subject, key, worst));
-    return (
-      this.currentId(explained[0]) ??
-      reduced[0] ??
-      entry?.id ??
-      ids.find((id) => this.ids.has(id)) ??
-      cause.id
-    );
+    const ids = coveringKeys(cause.symptom).map((key) => classId(cause.subject, key, worst));
+    const id = this.currentId(explained[0]) ?? reduced[0];
+    if (id !== undefined) return id;
+    const own = entry?.id ?? ids.find((one) => this.ids.has(one)) ?? cause.id;
+    // An entry with this ID and with files is no suspect, so the failure has lost other files.
+    return this.known.entry(own)?.files ? classId(cause.subject, cause.symptom, worst, [], cause.lost) : own;
+  }
+
+  /** Whether runs belong to an entry only on suspicion. The campaigns of releases up to 0.10.0, whose causes lack `lost`, keep their verdicts. */
+  private isUndecided({ cause, primary, isReplayable }: Group, id: string): boolean {
+    const bug = this.known.accepted(cause).find((one) => one.id === id);
+    if (bug === undefined || primary !== undefined || !isReplayable || cause.lost === undefined) return false;
+    if (this.entryOf(cause)?.id === id && this.known.entry(id)!.needs === undefined) return false;
+    return effectiveFaults(cause).length + bug.settings.length > 0 && !this.isJudged(cause);
   }
 
   /** The finding into which a later reduction may have merged this one. */

@@ -51,12 +51,11 @@ export interface RunSummary extends Evidence {
   readonly isShortened?: true | undefined;
   /** Set if a failure ended the run before its final reads. */
   readonly lacksFinalReads?: true | undefined;
-  /** Set if the run is a trial of a reduction, and so does not count as a run of the campaign. */
-  readonly isTrial?: true | undefined;
-  /** Set if that trial has measured the failover time. */
-  readonly isProbe?: true | undefined;
-  /** Set if that trial has replayed a failure of an earlier campaign. */
-  readonly isRecurrence?: true | undefined;
+  /**
+   * Set if the run does not count as a run of the campaign. It is an `extra` run of a reduction or a search, a `probe` of the failover
+   * time, or a run that looks for a failure of an earlier campaign of the `series`.
+   */
+  readonly origin?: 'extra' | 'probe' | 'series' | undefined;
   /** The number of trials, if the run stands for a search. */
   readonly trials?: number | undefined;
   /** Set if a search was stopped before it had confirmed this finding. */
@@ -76,4 +75,9 @@ export function isSmaller(a: RunSummary, b: RunSummary): boolean {
   if (a.isUnconfirmed !== b.isUnconfirmed) return !a.isUnconfirmed;
   if (a.events !== b.events) return a.events < b.events;
   return `${a.testId} ${a.seed} ${a.trial}` < `${b.testId} ${b.seed} ${b.trial}`;
+}
+
+/** Whether a failing run adds to the number of a finding's runs. */
+export function isCounted({ origin }: RunSummary): boolean {
+  return origin !== 'probe' && origin !== 'series';
 }

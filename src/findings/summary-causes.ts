@@ -1,9 +1,10 @@
 import { nameIn } from '../../checkers/blind-spot.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
-import { type Cause, systemOf } from './cause.ts';
+import type { Cause } from './cause.ts';
 import { findingId } from './finding-id.ts';
+import { normalized } from './messages.ts';
 import type { RunSummary } from './run-summary.ts';
-import { normalized } from './symptom.ts';
+import { systemOf } from './subject.ts';
 
 /** The blind spots that quote an error after their first colon. */
 const ERROR_BLIND_SPOTS: readonly (string | undefined)[] = [

@@ -8,6 +8,7 @@ import type { ConsistencyModel } from '../../checkers/transactions/models.ts';
 
 import type { Outcome } from '../core/spec/outcome.ts';
 import { own } from '../core/world/own.ts';
+import { firstLine, located, normalized, withCodes, withoutData } from './messages.ts';
 import { type SourceReader, sourceReader } from './top-frame.ts';
 
 /** The visible effect of one bug in a run. Anomalies that are different views of the same defect share a symptom. */
@@ -67,8 +68,6 @@ const LOST_MESSAGES = /^(inconsistent-offsets|never-delivered)\b/;
 
 /** The keys of symptoms that lost data can cause, but that other bugs cause too. */
 const SIGNS_OF_LOSS = /^(stale data|isolation|diverged|failed-write-read|nonmonotonic-send|poll-skip)\b/;
-
-const MAX_MESSAGE_LENGTH = 200;
 
 /** The symptom by which findings are grouped. All outages are one symptom, and so is all lost data. */
 export function broadKey(key: string): string {
@@ -138,11 +137,6 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
   });
 }
 
-/** Returns the key that identifies a symptom. After a fault that destroys state (`hasDamage`), a stale read counts as lost data. */
-export function keyAfter({ key }: Pick<Symptom, 'key'>, hasDamage: boolean): string {
-  return hasDamage && key === STALENESS ? LOSS : key;
-}
-
 /** Returns the anomalies that violate a verdict's property. A transactional verdict also lists anomalies that its model permits. */
 export function violationsOf({ valid, anomalies, details }: Verdict): readonly Anomaly[] {
   if (valid !== false) return [];
@@ -161,21 +155,6 @@ export function symptomKeyOf(anomaly: Anomaly, verdict: Verdict): string {
   return keyOf(anomaly, verdict, () => '');
 }
 
-/** The other keys that earlier releases gave a crash. */
-export function formerKeysOf({ anomalies }: Pick<Symptom, 'anomalies'>): string[] {
-  const keys = anomalies.flatMap((anomaly, i) => {
-    const { kind, error = '', formerError, at } = anomaly;
-    if (kind !== 'crashed') return [];
-    return [
-      ...(formerError === undefined || i > 0 ? [] : [`crashed ${normalized(formerError)}`]),
-      ...(withoutData(error) === error
-        ? []
-        : [`crashed ${normalized(located(error, at))}${placeOf(anomaly)}`]),
-    ];
-  });
-  return [...new Set(keys)];
-}
-
 /** Whether a symptom may have the finding ID of an anomaly of this kind. That also depends on details of both runs. */
 export function mayShareFinding(key: string, kind: string): boolean {
   if (key === ISOLATION) return kind in REFUTES;
@@ -189,7 +168,7 @@ export function isStaleKind(kind: string): boolean {
 function keyOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader): string {
   const { kind, subtype, conflict, error = '', at } = anomaly;
   if (verdict.checker === 'promises') return `${INVARIANT}${kind}`;
-  if (kind === 'crashed') return `crashed ${normalized(located(withoutData(error), at))}${placeOf(anomaly)}`;
+  if (kind === 'crashed') return `crashed ${withCodes(located(withoutData(error), at))}${placeOf(anomaly)}`;
   if (kind === 'failed') {
     // Assertions often share a message, and line numbers change. The text of the failing line distinguishes them.
     const message = normalized(located(error.replace(/"[^"]*"|'[^']*'/g, '""'), at));
@@ -220,39 +199,8 @@ export function summaryOf({ key }: Symptom, anomaly: Anomaly): { summary: string
 }
 
 /** The frames of a crash without a message. They are not normalized: in a stripped program, only their numbers differ. */
-function placeOf({ frames = [] }: Anomaly): string {
+export function placeOf({ frames = [] }: Anomaly): string {
   return frames.length === 0 ? '' : ` in ${frames.join(' < ')}`;
-}
-
-/** A quotation, which may lack its end because the error was cut to one line. */
-const QUOTATION = /(?<!\w)(["'`])(.*?)(?:\1(?!\w)|$)/g;
-
-/** A hexadecimal number without digits, or the name of a data file with a number. `normalized` would keep both. */
-const GENERATED_NAME = /\b([a-f]{6,}\b|[a-f][\da-f]{5,}(?=\.[a-z]+\b)|[a-z]\w*\d{4}\w*(?=\.[a-z]+\b))/gi;
-
-/** Masks generated names, and the quotations that are data, such as a line of a file. Quoted sentences and conditions tell bugs apart, so they remain. */
-function withoutData(error: string): string {
-  const line = firstLine(error);
-  const stripped = line
-    .replace(QUOTATION, (quotation, quote: string, text: string) => {
-      const words = text.trim().split(/\s+/);
-      const numbers = words.filter((word) => /\d/.test(word));
-      const isCode = /[=!<>]=|\s[<>]\s|&&|\|\|/.test(text);
-      return numbers.length >= 3 && 2 * numbers.length >= words.length && !isCode
-        ? `${quote}#${quote}`
-        : quotation;
-    })
-    .replace(GENERATED_NAME, '0');
-  return stripped === line ? error : stripped;
-}
-
-/** Quoted evidence without the parts that vary between runs. The frames of a crash without a message remain as they are. */
-export function evidenceKey(summary: string): string {
-  return `${normalized(withoutData(summary))} ${/ ended by SIG\w+ in (.*)/.exec(summary)?.[1] ?? ''}`;
-}
-
-function located(text: string, at: string | undefined): string {
-  return at === undefined ? text : `${firstLine(text)} at ${at}`;
 }
 
 function familyOf({ kind, loss }: Anomaly, { details }: Verdict): string | undefined {
@@ -264,18 +212,4 @@ function familyOf({ kind, loss }: Anomaly, { details }: Verdict): string | undef
   }
   if (loss !== undefined || LOSS_KINDS.has(kind)) return LOSS;
   return STALE_KINDS.has(kind) ? STALENESS : undefined;
-}
-
-function firstLine(text: string): string {
-  return text.trim().split('\n', 1)[0]!;
-}
-
-/** Returns an error's first line without the parts that vary between runs and machines: directories, and words with digits. */
-export function normalized(error: string): string {
-  return firstLine(error)
-    .slice(0, 2 * MAX_MESSAGE_LENGTH)
-    .replace(/[\w.@+:-]*(\/[\w.@+-]*)*\/(?=[\w.@+-])/g, '')
-    .replace(/[\w.+-]+/g, (word) => (/\d/.test(word) && !/^[a-z]\w*\.[a-z]+$/i.test(word) ? '#' : word))
-    .replace(/#[#\s,:]*#/g, '#')
-    .slice(0, MAX_MESSAGE_LENGTH);
 }

@@ -1,54 +1,51 @@
 import { ANOMALY_KINDS } from '../../checkers/transactions/anomalies.ts';
+import { type FaultClass, severityOf } from './fault-classes.ts';
+import { describedAnomaly, FORMER_KINDS } from './former/entries.ts';
+import { commonPattern } from './messages.ts';
 import { ISOLATION } from './symptom.ts';
 
 /** The properties in which failures with the same finding ID can differ, as the fields of a known-findings entry name them. */
-export const TRAITS = ['kinds', 'frames', 'errors', 'differences', 'requests', 'tests'] as const;
+export const TRAITS = [
+  'kinds',
+  'frames',
+  'errors',
+  'messages',
+  'differences',
+  'requests',
+  'tests',
+  'after',
+  'lost',
+] as const;
 
 export type Trait = (typeof TRAITS)[number];
 
 /** The values of each trait that a finding has shown, or that somebody has triaged. */
 export type Traits = { readonly [Name in Trait]?: readonly string[] | undefined };
 
-/** One way in which a symptom appeared. Plain JSON data. */
-export interface Variant {
-  /** The anomaly kind, the reason for an unknown verdict, or the error of a run without a verdict. */
-  readonly kind: string;
-  readonly summary: string;
-  /** Set if `summary` quotes the system under test, so that equal summaries suggest the same bug. */
-  readonly isQuoted?: true | undefined;
-  /** The innermost function of a crash. */
-  readonly frame?: string | undefined;
-  /** The error that left the verdict unknown or the system stuck, without its numbers. */
-  readonly error?: string | undefined;
-  /** A path at which a trial differs from the nearest serial run. */
-  readonly difference?: string | undefined;
-  /** A route of the trial in which a service crashed. */
-  readonly request?: string | undefined;
-}
-
 /** A variant with the symptom and the traits of the runs that showed it. */
 export interface Sighting {
   readonly symptom: string;
+  /** If its ID has no class of faults, the mildest class under which it appeared. */
+  readonly mildestClass?: FaultClass | undefined;
   readonly traits: { readonly [Name in Trait]?: string | undefined };
 }
 
-/** The names that releases up to 0.8.0 could give these anomalies. They are more severe, so their entries cover the new names. */
-const FORMER_KINDS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['missing', ['lost', 'lost-update']],
-  ['invisible-write', ['lost', 'lost-update']],
-]);
-
 /** The distinct values of each trait. Traits without a value are omitted. */
 export function traitsOf(sightings: readonly Sighting[]): Traits {
-  const lists = TRAITS.map((name) => [name, valuesOf(name, sightings)] as const);
+  const lists = TRAITS.map((name) => {
+    const values = valuesOf(name, sightings);
+    return [
+      name,
+      name === 'messages' && values.length > 0 ? [values.reduce(commonPattern)] : values,
+    ] as const;
+  });
   return Object.fromEntries(lists.filter(([, values]) => values.length > 0));
 }
 
 /**
- * Returns the traits of each sighting that an entry does not cover. An entry that does not list a trait, as in a handwritten file or a
- * file of release 0.4.0, covers every test file, difference and request. In each file it covers a single frame and error: if there are several, nobody can know
- * which of them was triaged. An entry that stands for the class of a sighting covers all its anomalies and errors, except for worse
- * isolation anomalies.
+ * Returns the traits of each sighting that an entry does not cover. A trait that the entry does not list is covered, except that the entry
+ * covers a single frame and error in each test file: if there are several, nobody can know which of them was triaged. An entry that stands
+ * for the class of a sighting covers all its anomalies and errors, except for worse isolation anomalies.
  */
 export function untriaged<Seen extends Sighting>(
   entry: Traits & { readonly finding?: string | undefined; readonly needs?: string | undefined },
@@ -63,8 +60,8 @@ export function untriaged<Seen extends Sighting>(
       if (entry.needs !== undefined && entry.kinds?.some((listed) => !isWorse(value, listed))) return true;
     }
     const names = [value, ...((name === 'kinds' && FORMER_KINDS.get(value)) || [])];
-    if (entry[name] !== undefined) return entry[name].some((listed) => names.includes(listed));
-    if (name === 'differences' || name === 'requests') return true;
+    if (entry[name] !== undefined) return names.some((one) => lists(entry, name, one));
+    if (!['kinds', 'frames', 'errors'].includes(name)) return true;
     // Earlier releases recorded errors only for unknown verdicts.
     if (name === 'errors' && traits.kinds !== undefined) return true;
     if (name === 'kinds') return !isWorseThanDescribed(value, symptom, entry.finding);
@@ -75,13 +72,18 @@ export function untriaged<Seen extends Sighting>(
     const others = TRAITS.map((name) => [name, sighting.traits[name]] as const).filter(
       ([name, value]) => value !== undefined && !isCovered(name, value, sighting),
     );
+    const { mildestClass } = sighting;
+    if (mildestClass && entry.needs && severityOf(mildestClass) < severityOf(entry.needs))
+      others.push(['after', mildestClass]);
     return others.length === 0 ? [] : [{ ...sighting, traits: Object.fromEntries(others) }];
   });
 }
 
-/** The isolation anomaly with which the description of an entry begins. Release 0.4.0 recorded the kind nowhere else. */
-export function describedAnomaly(description = ''): string | undefined {
-  return ANOMALY_KINDS.find((kind) => description.startsWith(`${kind} in `));
+/** Whether a value is among the listed values of a trait. In a message, `#` stands for any number. */
+export function lists(traits: Traits, name: Trait, value: string): boolean {
+  return (traits[name] ?? []).some(
+    (one) => (name === 'messages' ? commonPattern(one, value) : value) === one,
+  );
 }
 
 function isWorseThanDescribed(kind: string, symptom: string, description: string | undefined): boolean {

@@ -1,11 +1,13 @@
-import { renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, renameSync, writeFileSync } from 'node:fs';
 import { removeFile } from '../core/runtime/remove.ts';
 
-/** Writes a file atomically: readers never see a partial file, even if this process is killed. */
-export function writeAtomically(path: string, content: string): void {
+/** Writes a file atomically: readers never see a partial file, even if this process is killed. `mode` has its permissions. */
+export function writeAtomically(path: string, content: string, mode?: number): void {
   const temporary = `${path}.tmp`;
   try {
-    writeFileSync(temporary, content);
+    writeFileSync(temporary, content, { mode });
+    // The umask has applied to the creation.
+    if (mode !== undefined) chmodSync(temporary, mode);
     renameWithRetries(temporary, path);
   } catch (error) {
     removeFile(temporary);

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../checkers/checker.ts';
-import { worstExitCode } from '../../src/cli/reports/run-results.ts';
+import { exitCodeOfRuns } from '../../src/cli/reports/run-results.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import { worldsOf } from '../../src/core/world/system.ts';
@@ -63,7 +63,7 @@ test.each(SYSTEMS)('a stored run of %s on %s gets the verdict of its test', asyn
   );
   const runs = { spec, seeds: [3], store: store.folder, keep: 'all', untilInvalid: false } as const;
   const result = await recordRun(3, { ...runs, apart: false, signs: newSharedCounters() }, store);
-  await expectSameVerdict({ code: worstExitCode([result]), run: store.folderOf(result.run!) });
+  await expectSameVerdict({ code: exitCodeOfRuns([result]), run: store.folderOf(result.run!) });
 });
 
 const RELEASES = join(ROOT, 'test/releases/stores');

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readKnownFindings } from '../../src/findings/entry.ts';
+import { readKnownFindings } from '../../src/cli/flags/known-file.ts';
 import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
 import { keepProjects, project } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
@@ -128,6 +128,10 @@ test('accept adds the findings of a stored campaign', async () => {
 
   const [, id] = /(\w{8}) +the file survives/.exec(found.out)!;
   expect(await accept(id!)).toMatchObject({ code: 64, err: expect.stringContaining('--reason is required') });
+  expect(await accept(id!, '--reason', 'TEXT')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('placeholder'),
+  });
   expect(await accept('0000000f', '--reason', 'x')).toMatchObject({
     code: 64,
     err: expect.stringContaining('0000000f'),
@@ -185,5 +189,8 @@ test('a test whose server always crashes while it boots is unknown, even if the 
   const flags = ['--world', 'sim', '--nemesis', 'none', '--seed', '1', '--store', store];
   await momus('test', module, ...flags, '--update-known', known);
   const { code, out } = await momus('test', module, ...flags, '--known', known);
-  expect([code, out]).toEqual([2, expect.stringMatching(/0 new findings, 1 known[\s\S]*nothing was tested/)]);
+  expect([code, out]).toEqual([
+    2,
+    expect.stringMatching(/0 new findings, 1 known[\s\S]*no run tested anything/),
+  ]);
 });

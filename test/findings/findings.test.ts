@@ -6,14 +6,17 @@ import { findingList } from '../../src/cli/reports/finding-list.ts';
 import { processTerminal } from '../../src/cli/terminal/terminal.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
-import { type Cause, causesOf } from '../../src/findings/cause.ts';
-import type { KnownFinding } from '../../src/findings/entry.ts';
+import type { Cause } from '../../src/findings/cause.ts';
+import { causesOf } from '../../src/findings/causes-of.ts';
+import type { Entry } from '../../src/findings/entry.ts';
+import { withEvidence } from '../../src/findings/evidence.ts';
 import type { Reduction } from '../../src/findings/finding.ts';
 import { classId, findingId } from '../../src/findings/finding-id.ts';
 import { Findings } from '../../src/findings/findings.ts';
+import { normalized } from '../../src/findings/messages.ts';
 import type { RunSummary } from '../../src/findings/run-summary.ts';
 import { causesFromSummary } from '../../src/findings/summary-causes.ts';
-import { normalized, symptomsOf } from '../../src/findings/symptom.ts';
+import { symptomsOf } from '../../src/findings/symptom.ts';
 import { topFrame } from '../../src/findings/top-frame.ts';
 import { registry } from '../../src/run/registry.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
@@ -59,7 +62,7 @@ function causes(
 
 const idOf = (...args: Parameters<typeof causes>) => causes(...args)[0]!.id;
 
-function findingsOf(runs: readonly (readonly Cause[])[], known?: readonly KnownFinding[]): Findings {
+function findingsOf(runs: readonly (readonly Cause[])[], known?: readonly Entry[]): Findings {
   const findings = new Findings(known);
   for (const [seed, causes] of runs.entries())
     findings.add(
@@ -95,7 +98,7 @@ function reduceTo(
   findings.addReduction(String(findings.reductions.size), { ...reduction, ...more });
 }
 
-const entryFor = (symptom: string, needs: string, settings: string[] = []): KnownFinding => ({
+const entryFor = (symptom: string, needs: string, settings: string[] = []): Entry => ({
   id: classId('etcd', symptom, needs, settings),
   needs,
   settings,
@@ -214,7 +217,7 @@ describe('crashes', () => {
     ]);
   });
 
-  test.each<[KnownFinding[], string[]]>([
+  test.each<[Entry[], string[]]>([
     [[{ id: first }], ['known']],
     [[{ id: restarts }], ['new']],
   ])('with failed restarts and the known findings %j are %j', (known, expected) => {
@@ -388,9 +391,84 @@ describe('an entry with a class', () => {
   });
 });
 
+describe('the evidence of an entry', () => {
+  const lossOf = (...files: string[]) => causes([POWER_LOSS], ['lost'], ETCD, files);
+  const crashOf = (error: string, faults = [KILL]) => causes(faults, [{ kind: 'crashed', error }]);
+  const accept = ({ all: [finding] }: Findings, entry: Entry = { id: finding!.id }) =>
+    withEvidence(entry, finding!);
+  const inRealTime = (run: Cause[], known: Entry[] = []) => {
+    const findings = new Findings(known);
+    findings.add({ valid: false } as RunSummary, ETCD.spec, run);
+    return findings;
+  };
+  const withFiles = { ...entryFor('lost data', 'power loss'), files: ['set.log'] };
+
+  test('makes the loss of another file a new finding, which says how it differs', () => {
+    expect(findingsOf([lossOf('registers.log')], [withFiles]).all).toMatchObject([
+      {
+        id: expect.not.stringContaining(withFiles.id),
+        status: 'new',
+        resembles: [`${withFiles.id}, which loses set.log`],
+      },
+    ]);
+  });
+
+  test('leaves a failure undecided until a replay of its case has a verdict', () => {
+    const run = lossOf('set.log', 'out.log');
+    const findings = findingsOf([run], [withFiles]);
+    const states = [{ isUndecided: true } as const, {}].map((result) => {
+      findings.record({ of: findings.caseOf(run[0]!), ...result });
+      return findings.all[0]!.isUndecided;
+    });
+    expect([findingsOf([run], [withFiles]).all[0]!.isUndecided, ...states]).toEqual([true, true, undefined]);
+  });
+
+  test('gains the files of a reduction, if an earlier release has written it', () => {
+    const [run, entry] = [lossOf('set.log', 'out.log'), entryFor('lost data', 'power loss')];
+    const findings = findingsOf([run], [entry]);
+    reduceTo(findings, run, run, 'power loss', { files: ['set.log'] });
+    expect(accept(findings, entry)).toMatchObject(withFiles);
+  });
+
+  test.each<[Cause[], string]>([
+    [lossOf('set.log'), 'known'],
+    [lossOf('set.log', 'registers.log'), 'new'],
+    [causes([CUT, POWER_LOSS], ['lost'], ETCD, ['set.log']), 'new'],
+  ])('without a reduction is its faults and its lost files: %#', (run, status) => {
+    expect(inRealTime(run, [accept(inRealTime(lossOf('set.log')))]).all).toMatchObject([{ status }]);
+  });
+
+  test.each([
+    ['check 4 failed at index 99', [KILL], 'known'],
+    ['check 5 failed at index 99', [KILL], 'new'],
+    ['check 4 failed at index 99', [POWER_LOSS], 'known'],
+    ['check 4 failed at index 99', [], 'new'],
+  ])(
+    'for a crash is its constant numbers and its faults: %s after %j is %s until it is accepted',
+    (error, faults, status) => {
+      const runs = [crashOf('check 4 failed at index 17'), crashOf('check 4 failed at index 20')];
+      const first = findingsOf(runs);
+      first.record({ of: runs[0]![0]!.id, cause: runs[0]![0], needs: 'crash' });
+      const entry = accept(first);
+      const later = findingsOf([crashOf(error, faults)], [entry]);
+      expect(later.all).toMatchObject([{ status }]);
+      expect(findingsOf([crashOf(error, faults)], [accept(later, entry)]).all).toMatchObject([
+        { status: 'known' },
+      ]);
+    },
+  );
+
+  test('for a crash of release 0.10.0 covers every error code', () => {
+    const entry = { id: findingId('etcd', 'crashed internal error #') };
+    expect(statuses(findingsOf([crashOf('internal error 1'), crashOf('internal error 2')], [entry]))).toEqual(
+      ['known crashed 2'],
+    );
+  });
+});
+
 describe('an entry of release 0.9.0', () => {
   const id = findingId('etcd', 'lost data', 'power loss', 'unsynced #.wal');
-  const statusOf = (entry: KnownFinding, run: Cause[]) => findingsOf([run], [entry]).all[0]!.status;
+  const statusOf = (entry: Entry, run: Cause[]) => findingsOf([run], [entry]).all[0]!.status;
 
   test.each([
     ['lost in etcd; needs power loss, unsynced #.wal', 'known'],
@@ -473,7 +551,7 @@ describe('under a known ID', () => {
   });
 
   test('an entry without tests, as in release 0.4.0, covers every test file', () => {
-    const statusUnder = (fields: Partial<KnownFinding>) => {
+    const statusUnder = (fields: Partial<Entry>) => {
       const findings = new Findings([{ id: crash('save')[0]!.id, reason: 'tracked', ...fields }]);
       for (const [seed, name] of ['save', 'load'].entries())
         findings.add(
@@ -488,7 +566,7 @@ describe('under a known ID', () => {
   });
 
   test('another ignored error of a strict test is new', () => {
-    const findingsWith = (errors: string[], known?: KnownFinding[]) => {
+    const findingsWith = (errors: string[], known?: Entry[]) => {
       const doubts = errors.map((error) => `on host "test", an error was ignored: ${error} at a.mjs:1:2`);
       const names = {
         reason: 'strict:ignored-error',

@@ -1,9 +1,18 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readKnownFindings, withKnownFindings } from '../../src/findings/entry.ts';
+import { readKnownFindings, updateKnownFile } from '../../src/cli/flags/known-file.ts';
+import type { Entry } from '../../src/findings/entry.ts';
+import { lockFile } from '../../src/store/file-lock.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 
 const temporary = temporaryFolder();
+
+const update = (file: string, ...entries: Entry[]) =>
+  updateKnownFile(
+    file,
+    entries.map((entry) => ({ id: entry.id, apply: (existing) => ({ ...existing, ...entry }) })),
+    '--known',
+  );
 
 describe('a known-findings file', () => {
   const fileWith = (text: string | Buffer) => {
@@ -12,18 +21,33 @@ describe('a known-findings file', () => {
     return file;
   };
 
-  test('keeps comments and reasons when it is updated', () => {
-    const file = fileWith('# ours\nfindings:\n  - id: 01234567 # old\n    reason: see the tracker\n');
-    const added = { id: '1234e567', finding: 'a: "b" # c', reason: 'new' };
-    writeFileSync(
-      file,
-      withKnownFindings(file, [{ id: '01234567', reason: 'new', needs: 'crash' }, added]).text,
-    );
-    expect(readFileSync(file, 'utf8')).toMatch(/^# ours\n[\s\S]*# old/);
-    expect(readKnownFindings(file)).toEqual([
-      { id: '01234567', reason: 'see the tracker', needs: 'crash' },
-      added,
-    ]);
+  test.each([
+    '# one\nfindings:\n  - id: 01234567 # two\n    reason: old # three\n    frames:\n      - a # four\n',
+    '# one\nfindings: # two\n#  - id: three\n# four\n',
+    '# one\nfindings: [] # two\n# three\n\n# four\n',
+  ])('keeps the comments of %j', async (text) => {
+    const file = fileWith(text);
+    const entries = [
+      { id: '01234567', reason: 'commits:\n- deadbeef\n', frames: ['a', 'b'] },
+      { id: '1234e567', finding: 'a: "b" # c', reason: 'new' },
+    ];
+    await update(file, ...entries);
+    expect(readFileSync(file, 'utf8').match(/#.*\b(one|two|three|four)/g)).toHaveLength(4);
+    expect(readFileSync(file, 'utf8').split('\n')).toEqual(expect.arrayContaining(text.match(/^#.*/gm)!));
+    expect(readKnownFindings(file)).toEqual(entries);
+  });
+
+  test('keeps its link, its permissions and the entries of concurrent commands', async () => {
+    const [file, link] = [fileWith('findings: []'), temporary('link.yaml')];
+    chmodSync(file, 0o660);
+    symlinkSync(file, link);
+    const lock = lockFile(`${file}.lock`, '')!;
+    const waiting = update(link, { id: '22222222', reason: 'second' });
+    writeFileSync(file, 'findings: [{ id: 11111111, reason: first }]');
+    lock.release();
+    await waiting;
+    expect(readKnownFindings(file).map(({ reason }) => reason)).toEqual(['first', 'second']);
+    expect([lstatSync(link).isSymbolicLink(), statSync(file).mode & 0o777]).toEqual([true, 0o660]);
   });
 
   test('may have a BOM, CRLF line ends and unquoted IDs that look like numbers', () => {
@@ -41,19 +65,6 @@ describe('a known-findings file', () => {
     ['many blank lines', `findings:${'\n'.repeat(100_000)}  - { id: 12345678, reason: x }`],
   ])('may have %s', (_, text) => {
     expect(readKnownFindings(fileWith(text))).toEqual([{ id: '12345678', reason: 'x' }]);
-  });
-
-  test('keeps a reason that looks like a list of IDs, and gains the traits that were seen', () => {
-    const file = fileWith(
-      'findings:\n  - id: abcdef01\n    finding: G1c in db\n    reason: |\n      commits:\n      - deadbeef\n',
-    );
-    writeFileSync(
-      file,
-      withKnownFindings(file, [{ id: 'abcdef01', reason: 'new', kinds: ['G2-item'] }]).text,
-    );
-    expect(readKnownFindings(file)).toMatchObject([
-      { reason: 'commits:\n- deadbeef\n', kinds: ['G1c', 'G2-item'] },
-    ]);
   });
 
   test.each([

@@ -5,9 +5,9 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { readKnownFindings } from '../../src/cli/flags/known-file.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { parseSite } from '../../src/core/world/sites.ts';
-import { readKnownFindings } from '../../src/findings/entry.ts';
 import { registry } from '../../src/run/registry.ts';
 import { readLearned } from '../../src/search/campaign/learned/learned.ts';
 import { SiteTables } from '../../src/search/explore/site-tables.ts';

@@ -13,7 +13,7 @@ import { LIVELOCK, STUCK, UNRECOVERED } from '../../histories/stuck-events.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { foldLog } from '../../src/core/text/fold-log.ts';
-import { causesOf } from '../../src/findings/cause.ts';
+import { causesOf } from '../../src/findings/causes-of.ts';
 import { timelineOf } from '../../src/report/cluster-timeline/timeline.ts';
 import { formatJudgement } from '../../src/report/judgement.ts';
 import { lostWriteOf } from '../../src/report/lost-write.ts';

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { worstExitCode } from '../../src/cli/reports/run-results.ts';
+import { exitCodeOfRuns } from '../../src/cli/reports/run-results.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { RunPool } from '../../src/run/pool/run-pool.ts';
 import type { JudgedRun } from '../../src/run/pool/run-task.ts';
@@ -117,7 +117,7 @@ describe('a stopped search', () => {
 
   test('marks and stores an unconfirmed finding, which neither passes nor fails', async () => {
     const { store, result } = await stoppedAfterTrial('interleave.mjs', 'racy');
-    expect([titleOf(result.outcome), worstExitCode([result])]).toEqual(['unconfirmed race: add twice', 2]);
+    expect([titleOf(result.outcome), exitCodeOfRuns([result])]).toEqual(['unconfirmed race: add twice', 2]);
     const { code, out, err } = await momus('replay', result.run!, '--store', store);
     expect([code, out], err).toEqual([1, expect.not.stringContaining('not the same run')]);
   });

@@ -8,7 +8,7 @@ import { runChecker } from '../../checkers/compose.ts';
 import { ANOMALIES } from '../../checkers/glossary/anomalies.ts';
 import type { History } from '../../histories/history.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
-import { firstFailureOf } from '../../src/findings/compare.ts';
+import { firstFailureOf } from '../../src/findings/failure.ts';
 import { symptomsOf } from '../../src/findings/symptom.ts';
 import { table } from '../../src/report/layout.ts';
 import { proofOf } from '../../src/report/proof.ts';

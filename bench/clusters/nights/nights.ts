@@ -126,7 +126,7 @@ class NightlyJob {
     const lines = stdout.split('\n').slice(0, -1);
     const statuses = lines.map((line) => (JSON.parse(line) as { failure?: Finding }).failure?.status);
     return {
-      runs: linesIn(store).filter(({ isTrial }) => !isTrial).length,
+      runs: linesIn(store).filter(({ origin }) => !origin).length,
       failures: this.failuresOf(name).length,
       newFindings: statuses.filter((one) => one === 'new').length,
     };
@@ -136,7 +136,7 @@ class NightlyJob {
   failuresOf(name: string): (string | undefined)[] {
     const store = join(this.directory, name);
     return linesIn(store)
-      .filter(({ valid, isTrial }) => valid === false && !isTrial)
+      .filter(({ valid, origin }) => valid === false && !origin)
       .map(({ run }) => (run !== undefined && existsSync(join(store, 'runs', run)) ? run : undefined));
   }
 

@@ -8,6 +8,7 @@ import { parseDuration } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { EXIT } from '../../findings/exit-codes.ts';
 import type { Finding } from '../../findings/finding.ts';
+import { exitCodeOf, hasUnknownTest, isFailing } from '../../findings/gate.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { registry } from '../../run/registry.ts';
@@ -16,10 +17,10 @@ import { isPath } from '../../run/user-files/user-module.ts';
 import { buildId } from '../../search/campaign/build.ts';
 import { builtInCampaign } from '../../search/campaign/built-in.ts';
 import type { CampaignState, Ending } from '../../search/campaign/campaign-state.ts';
-import type { Executor } from '../../search/campaign/chunk.ts';
-import { localExecutor } from '../../search/campaign/local-executor.ts';
 import { queueExecutor } from '../../search/campaign/queue/queue-executor.ts';
 import { CampaignRun } from '../../search/campaign/run-campaign.ts';
+import type { Executor } from '../../search/executor/chunk.ts';
+import { localExecutor } from '../../search/executor/local-executor.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { Store } from '../../store/store.ts';
 import type { StoreError } from '../../store/store-error.ts';
@@ -35,7 +36,7 @@ import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
 import { writeCampaignPages } from '../pages/write-pages.ts';
 import { printCampaignJson } from '../reports/campaign-json.ts';
-import { exitCodeOf, hasUndecidedTest } from '../reports/campaign-outcome.ts';
+import { gateOf } from '../reports/campaign-outcome.ts';
 import { liveView, progressLine } from '../reports/campaign-progress.ts';
 import { campaignReport } from '../reports/campaign-report.ts';
 import { type CampaignResult, resultOf } from '../reports/campaign-result.ts';
@@ -45,7 +46,7 @@ import {
   REPLAY_OVERTIME,
   writeFailurePages,
 } from '../reports/failure-pages.ts';
-import { findingName, isFailing, MAX_FINDINGS, needsOf, originOf } from '../reports/finding-list.ts';
+import { findingName, MAX_FINDINGS, needsOf, originOf } from '../reports/finding-list.ts';
 import { findingSuite } from '../reports/finding-suite.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
@@ -105,7 +106,7 @@ export async function campaign(
   printUsageErrors(run, terminal);
   let problem: unknown = run.storeError && stoppedBy(run.storeError, run);
   try {
-    writeReportFiles(state, result, file, flags, terminal);
+    await writeReportFiles(state, result, file, flags, terminal);
   } catch (error) {
     problem ??= error;
   }
@@ -118,7 +119,7 @@ export async function campaign(
   if (hasPages) await writeCampaignPages(state, store, terminal);
   if (problem === undefined) return result.exitCode;
   // A violation or a crash takes precedence over a file that could not be written.
-  const worst = exitCodeOf({ ...state, facts: { ...state.facts, updatesKnown: false } });
+  const worst = exitCodeOf({ ...gateOf(state), updatesKnown: false });
   if (
     !(problem instanceof UsageError) ||
     planned.expect !== 'valid' ||
@@ -138,18 +139,23 @@ function stoppedBy(error: StoreError, { campaign: { name }, tally }: CampaignRun
 }
 
 /** Writes the reports for CI, and updates the known-findings file. Throws a `UsageError`. */
-function writeReportFiles(
+async function writeReportFiles(
   state: CampaignState,
   result: CampaignResult,
   file: string | undefined,
   flags: CampaignFlags,
   terminal: Terminal,
-): void {
+): Promise<void> {
   if (result.expectsBugs) return;
   const alerted = [file, flags.known, flags.updateKnown].find((path) => path !== undefined && isFile(path));
   writeReports(findingSuite(result, alerted ?? file!, state.elapsedMs / 1e3), flags, terminal);
-  if (flags.updateKnown === undefined) return;
-  const added = updateKnownFindings(flags.updateKnown, result.findings.findings, hasUndecidedTest(state));
+  // An unfinished campaign may not have reduced its findings.
+  if (flags.updateKnown === undefined || result.isUnfinished) return;
+  const added = await updateKnownFindings(
+    flags.updateKnown,
+    result.findings.findings,
+    hasUnknownTest(gateOf(state)),
+  );
   terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
 }
 

@@ -4,11 +4,12 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { type KnownFinding, readKnownFindings } from '../../findings/entry.ts';
+import type { Entry } from '../../findings/entry.ts';
 import { EXIT } from '../../findings/exit-codes.ts';
+import { type Result, worstExitCode } from '../../findings/gate.ts';
 import { mayShareFinding } from '../../findings/symptom.ts';
 import { blindSpotLines, blindSpotsInRecord, blindSpotText } from '../../report/blind-spots.ts';
-import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
+import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, sanitizeName, wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
@@ -17,10 +18,12 @@ import { describeError, isUserError } from '../../run/perform/describe-error.ts'
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
 import { Driver } from '../../search/driver.ts';
+import { localExecutor } from '../../search/executor/local-executor.ts';
 import { type FindBugOptions, findBug } from '../../search/regress/find-bug.ts';
 import { Store } from '../../store/store.ts';
 import { readBudget } from '../flags/budget.ts';
 import type { RegressFlags } from '../flags/flags.ts';
+import { readKnownFindings } from '../flags/known-file.ts';
 import { poolFor } from '../flags/threads.ts';
 import { caseOf, NO_LONGER_FAILS, unrunnableCase } from '../reports/regression.ts';
 import { writeReports } from '../reports/write-reports.ts';
@@ -92,7 +95,7 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
       terminal,
     );
   writeReports(suite, flags, terminal);
-  return interrupted ? EXIT.interrupted : worstExitCode(suite);
+  return interrupted ? EXIT.interrupted : worstExitCode(cases.map(({ state }) => RESULTS[state]));
 }
 
 async function open(file: string, { strict }: RegressFlags): Promise<Opened> {
@@ -107,7 +110,7 @@ async function open(file: string, { strict }: RegressFlags): Promise<Opened> {
 
 interface TestOptions extends Omit<FindBugOptions, 'store' | 'tolerates'> {
   readonly store: Store;
-  readonly known: readonly KnownFinding[] | undefined;
+  readonly known: readonly Entry[] | undefined;
   /** Whether the saved bugs should be fixed. */
   readonly passes: boolean;
 }
@@ -122,6 +125,7 @@ async function runSavedTest(
   const findings = new TestFindings(known);
   const tolerates = async (run: JudgedRun): Promise<boolean> => {
     await findings.add({ resolved, results: [run] }, store);
+    await findings.decide(store, localExecutor(options.driver.pool));
     return findings.isKnown(run);
   };
   const search = await findBug(resolved, past, { ...options, store: store.folder, tolerates });
@@ -207,10 +211,12 @@ function casesToExplain(cases: readonly SuiteCase[]): SuiteCase[] {
 
 const NO_VERDICT: ReadonlySet<CaseState> = new Set(['refused', 'crashed', 'unknown']);
 
-/** Returns the exit code of the worst result, in the order: failed, crashed, invalid file, unknown. */
-function worstExitCode(suite: Suite): number {
-  if (countOf(suite, 'failed') > 0) return EXIT.invalid;
-  if (countOf(suite, 'crashed') > 0) return EXIT.crash;
-  if (countOf(suite, 'refused') > 0) return EXIT.usage;
-  return countOf(suite, 'unknown') + countOf(suite, 'stopped') > 0 ? EXIT.unknown : EXIT.valid;
-}
+const RESULTS: Readonly<Record<CaseState, Result>> = {
+  failed: 'invalid',
+  crashed: 'crash',
+  refused: 'usage',
+  unknown: 'unknown',
+  stopped: 'unknown',
+  passed: 'valid',
+  known: 'valid',
+};

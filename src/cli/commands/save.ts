@@ -11,8 +11,9 @@ import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { earlierRelease } from '../../core/world/semantics.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { anomaliesIn } from '../../findings/compare.ts';
 import { EXIT } from '../../findings/exit-codes.ts';
+import { anomaliesIn } from '../../findings/failure.ts';
+import { focusedOn, hasBug, symptomFieldsOf } from '../../findings/saved-bug.ts';
 import { wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
@@ -28,7 +29,6 @@ import { type MeasureOptions, measureBug } from '../../search/regress/measure.ts
 import { pastFailureOf } from '../../search/regress/past-failure-of.ts';
 import { REAL_TIME_SAMPLE } from '../../search/regress/real-time.ts';
 import { locateFailure } from '../../search/regress/recheck.ts';
-import { errorsOf, focusedOn, hasBug } from '../../search/regress/same-bug.ts';
 import { isCrashState } from '../../search/regress/saved-crash.ts';
 import { recipeRateOf, recipeTestOf } from '../../search/regress/variants.ts';
 import { writeAtomically } from '../../store/atomic-write.ts';
@@ -163,7 +163,7 @@ async function refine(
   if (!hasBug(failed.outcome, past)) return false;
   let saved = {
     resolved,
-    past: { ...past, errors: errorsOf(focusedOn(failed.outcome, past)) },
+    past: { ...past, ...symptomFieldsOf(focusedOn(failed.outcome, past)) },
     failure: failed.outcome,
   };
   const { semantics } = resolved.spec;
@@ -180,7 +180,7 @@ async function refine(
       past: {
         semantics: past.semantics,
         anomalies: anomalyKinds(outcome),
-        errors: errorsOf(outcome),
+        ...symptomFieldsOf(outcome),
         ...positionsIn(small.history, spec),
         recipe: recipeFor(spec, recipeTestOf(resolved, past)),
         rate: recipeRateOf(resolved.spec, past),

@@ -1,23 +1,26 @@
-import { existsSync, mkdirSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
-import { type KnownFinding, readKnownFindings, UNTRIAGED, withKnownFindings } from '../../findings/entry.ts';
+import type { Entry } from '../../findings/entry.ts';
+import { whyUnacceptable, withEvidence } from '../../findings/evidence.ts';
 import type { Finding } from '../../findings/finding.ts';
-import { neededNames } from '../../findings/known.ts';
-import { broadKey, ISOLATION, OUTAGE } from '../../findings/symptom.ts';
-import { writeAtomically } from '../../store/atomic-write.ts';
 import { findingName, needsOf } from '../reports/finding-list.ts';
-import { withWriteErrors } from '../reports/report-file.ts';
 import type { CampaignFlags } from './flags.ts';
+import { readKnownFindings, updateKnownFile } from './known-file.ts';
 
 const MAX_NAME_LENGTH = 120;
+
+/** The reason of an entry that `--update-known` has added. */
+const UNTRIAGED = 'not triaged yet';
+
+type Triage = Pick<Entry, 'reason' | 'link'>;
 
 /** Reads the known-findings file that the flags name. Returns undefined if they name no file. Throws a `UsageError`. */
 export function knownFindingsOf(
   { known, updateKnown }: Partial<Pick<CampaignFlags, 'known' | 'updateKnown'>>,
   { expect }: Pick<Campaign, 'expect'> = { expect: 'valid' },
-): readonly KnownFinding[] | undefined {
+): readonly Entry[] | undefined {
   const file = known ?? updateKnown;
   if (file === undefined) return undefined;
   if (expect === 'bugs-found') throw new UsageError('known findings need a campaign file or a server');
@@ -29,62 +32,48 @@ export function knownFindingsOf(
   return [];
 }
 
-/** Why a finding cannot be in a known-findings file; undefined if it can. */
-export function whyUnacceptable({ status, valid, fastest }: Finding): string | undefined {
-  if (valid === 'crashed') return 'its runs ended with an error of the test or of Momus, and have no verdict';
-  if (status === 'documented') return 'it is a documented weakness, which does not fail a job with --known';
-  return fastest.isUnconfirmed && 'it is unconfirmed; momus replay decides it';
-}
-
 /**
  * `--update-known`: adds findings to the file, and returns how many were new or had untriaged traits. It leaves out unknown verdicts with
- * `isUndecided`, when some test has no other verdict.
+ * `hasUnknownTest`, when some test has no other verdict.
  */
-export function updateKnownFindings(
+export async function updateKnownFindings(
   file: string,
   findings: readonly Finding[],
-  isUndecided: boolean,
-): number {
-  const listed = findings.filter((one) => !whyUnacceptable(one) && !(isUndecided && one.valid === 'unknown'));
-  addKnownFindings(file, listed, { reason: UNTRIAGED }, '--update-known');
+  hasUnknownTest: boolean,
+): Promise<number> {
+  const listed = findings.filter(
+    (one) => !whyUnacceptable(one) && !(hasUnknownTest && one.valid === 'unknown'),
+  );
+  await addKnownFindings(file, listed, { reason: UNTRIAGED }, '--update-known');
   return listed.filter(({ status }) => status === 'new').length;
 }
 
 /** Adds findings to the file that `flag` names, or extends their entries. Returns the findings that have changed the file. */
-export function addKnownFindings(
+export async function addKnownFindings(
   file: string,
   findings: readonly Finding[],
-  triage: Pick<KnownFinding, 'reason' | 'link'>,
+  triage: Triage,
   flag: string,
-): Finding[] {
-  const entries = findings.map((finding) => entryOf(finding, triage));
-  const { text, changed } = withKnownFindings(file, entries);
-  withWriteErrors(flag, file, () => {
-    mkdirSync(dirname(file), { recursive: true });
-    writeAtomically(file, text);
-  });
+): Promise<Finding[]> {
+  const updates = findings.map((finding) => ({
+    id: finding.id,
+    apply: (existing?: Entry) => withEvidence(withTriage(existing, finding, triage), finding),
+  }));
+  const changed = await updateKnownFile(file, updates, flag);
   return findings.filter(({ id }) => changed.has(id));
 }
 
-function entryOf(finding: Finding, { reason, link }: Pick<KnownFinding, 'reason' | 'link'>): KnownFinding {
-  const { id, subject, summary, symptom, traits, untriaged, faultClass, upstream = [] } = finding;
-  const settings = faultClass === undefined ? [] : neededNames(finding.settings ?? []);
+function withTriage(existing: Entry | undefined, finding: Finding, { reason, link }: Triage): Entry {
+  const { id, subject, summary, upstream = [] } = finding;
   const parts = [
     findingName(finding, MAX_NAME_LENGTH),
     summary,
     ...needsOf(finding).map((fact) => fact.join(' ')),
   ];
+  const entry = existing ?? { id, subject, finding: parts.filter(Boolean).join('; '), reason };
   return {
-    id,
-    subject,
-    finding: parts.filter(Boolean).join('; '),
-    needs: faultClass,
-    settings: settings.length > 0 ? settings : undefined,
-    reason,
-    link: link ?? (upstream.length === 1 ? upstream[0]!.link : undefined),
-    ...traits,
-    // Which anomaly shows a loss, and with which error clients see an outage, depends on the run.
-    kinds: symptom === ISOLATION || untriaged?.kinds ? traits.kinds : undefined,
-    errors: broadKey(symptom) !== OUTAGE || untriaged?.errors ? traits.errors : undefined,
+    ...entry,
+    reason: entry.reason === UNTRIAGED ? reason : entry.reason,
+    link: entry.link ?? link ?? (upstream.length === 1 ? upstream[0]!.link : undefined),
   };
 }

@@ -64,7 +64,7 @@ export function printCampaignJson(
           pairs: tally.draws.pairsIn(tally.plan),
           avoided: avoidedIn(tally),
           growth: tally.novelty.growth,
-          followUps: tally.draws.followUps,
+          searches: state.facts.series?.searches,
           notReproduced: state.facts.series?.passed,
         }),
         api: apiCoverageOf(tally, test.resolved.spec.system),

@@ -2,9 +2,10 @@ import { counted, grouped } from '../../core/text/counts.ts';
 import { HOUR, MILLISECOND, MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { cut, table, widthOf, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import type { Executor } from '../../search/campaign/chunk.ts';
-import type { CampaignRun, Phase } from '../../search/campaign/run-campaign.ts';
+import type { Phase } from '../../search/campaign/plan.ts';
+import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
 import type { Tally } from '../../search/campaign/tally.ts';
+import type { Executor } from '../../search/executor/chunk.ts';
 import { findingName, originOf } from './finding-list.ts';
 import { describeSlowRun } from './run-progress.ts';
 

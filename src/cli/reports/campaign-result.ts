@@ -5,11 +5,12 @@ import { printable } from '../../core/text/in-quotes.ts';
 import { SECOND } from '../../core/world/nanos.ts';
 import { EXIT } from '../../findings/exit-codes.ts';
 import type { Finding } from '../../findings/finding.ts';
+import { whyUnverified } from '../../findings/gate.ts';
 import { guaranteeLines } from '../../report/blind-spots.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { describeFaultCounts } from '../../run/perform/fault-counts.ts';
-import type { CampaignState, Ending, Lead } from '../../search/campaign/campaign-state.ts';
+import type { CampaignState, Ending, Lead, SearchProgress } from '../../search/campaign/campaign-state.ts';
 import type { Counts } from '../../search/campaign/tally.ts';
 import type { SiteCoverage } from '../../search/explore/site-tables.ts';
 import { isFile } from '../../store/plain-file.ts';
@@ -17,7 +18,7 @@ import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { blindSpotsIn, type CampaignBlindSpots } from './campaign-blind-spots.ts';
 import { avoidedIn } from './campaign-details.ts';
-import { exitCodeOf, hasTestedNothing, isUnfinished, whyUnverified } from './campaign-outcome.ts';
+import { campaignExitCode, gateOf, isUnfinished } from './campaign-outcome.ts';
 import { formatCoarseDuration, rateOf, rateText } from './campaign-progress.ts';
 import { type CampaignVerdict, verdictOf } from './campaign-verdict.ts';
 import { cpuNote } from './cpu-note.ts';
@@ -88,7 +89,7 @@ const ENDINGS: Readonly<Record<Ending, string | undefined>> = {
 
 export function resultOf(state: CampaignState, location: Location): CampaignResult {
   const { record, facts, tally, ending } = state;
-  const isGeneral = record.isGeneral === true;
+  const [isGeneral, gate] = [record.isGeneral === true, gateOf(state)];
   const { operations, faults, nanos, shortened: _, ...counts } = tally.total;
   const work = [
     counted(operations, 'operation'),
@@ -105,9 +106,9 @@ export function resultOf(state: CampaignState, location: Location): CampaignResu
     isGeneral,
     expectsBugs: record.expect === 'bugs-found',
     verdict: verdictOf(state, location.momus),
-    exitCode: ending === 'interrupted' ? EXIT.interrupted : exitCodeOf(state),
+    exitCode: ending === 'interrupted' ? EXIT.interrupted : campaignExitCode(state),
     isUnfinished: isUnfinished(state),
-    unverified: whyUnverified(state),
+    unverified: whyUnverified(gate),
     counts,
     findings: findingReportOf(state, location),
     leads: (facts.leads ?? []).map((lead) => ({
@@ -118,7 +119,7 @@ export function resultOf(state: CampaignState, location: Location): CampaignResu
     tests: testRows(state),
     faults: faultTableOf(tally),
     tested: isGeneral ? testedLines(state) : guaranteesOfFile(state),
-    hasCoverage: !(isGeneral && counts.runs > 0 && hasTestedNothing(state)),
+    hasCoverage: !(gate.hasTestedNothing && counts.runs > 0),
     blindSpots: blindSpotsIn(state),
     work: [work.join(', '), ...cpuNote(facts.cpu)],
     earlyEnd: ending === undefined || (isGeneral && ending === 'time') ? undefined : ENDINGS[ending],
@@ -205,6 +206,8 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
   const [{ steps } = {}] = Object.values(record.sites ?? {}) as SiteCoverage[];
   const avoided = avoidedIn(tally).map(({ name }) => name);
   const more = avoided.length > MAX_AVOIDED ? [`and ${avoided.length - MAX_AVOIDED} more`] : [];
+  const searches = series?.searches ?? {};
+  const withSearch = (id: string) => (searches[id] ? `${id} (${describeSearch(searches[id])})` : id);
   const line = (entries: Readonly<Record<string, readonly string[]>>) =>
     Object.entries(entries)
       .filter(([, items]) => items.length > 0)
@@ -219,9 +222,13 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
       'failover time': failover ? [`${failover / SECOND} s`] : [],
     }),
     line({ 'runs per workload': workloads }),
-    line({ 'earlier failures that no longer occur': series?.passed ?? [] }),
+    line({ 'earlier failures that no longer occur': (series?.passed ?? []).map(withSearch) }),
     line({
-      'follow-ups of earlier failures': tally.draws.followUps > 0 ? [grouped(tally.draws.followUps)] : [],
+      'earlier failures that may be fixed': Object.keys(searches)
+        .filter((id) => !series!.passed?.includes(id))
+        .map(withSearch),
+    }),
+    line({
       'with earlier campaigns': series
         ? [`${counted(series.runs, 'run')} in ${series.campaigns} campaigns`]
         : [],
@@ -235,4 +242,13 @@ function testedLines({ record, facts: { failover, series }, tally }: CampaignSta
   ]
     .filter((text) => text !== '')
     .map((text) => printable(text));
+}
+
+function describeSearch({ runs, planned, confidence }: SearchProgress): string {
+  const progress = runs < planned ? `${grouped(runs)} of ${counted(planned, 'run')}` : counted(runs, 'run');
+  const level =
+    confidence === undefined
+      ? 'no measured rate'
+      : `${Math.floor(100 * Math.min(confidence, 0.99))}% confidence`;
+  return `not in ${progress}; ${level}`;
 }

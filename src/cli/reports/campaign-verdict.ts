@@ -7,18 +7,12 @@ import { counted, grouped } from '../../core/text/counts.ts';
 import { printable } from '../../core/text/in-quotes.ts';
 import { MILLISECOND, MINUTE } from '../../core/world/nanos.ts';
 import { EXIT } from '../../findings/exit-codes.ts';
+import { failingFindings, whyUnverified } from '../../findings/gate.ts';
 import type { CampaignState } from '../../search/campaign/campaign-state.ts';
 import { describeGaps, faultGap } from '../../search/campaign/general/gaps.ts';
 import { faultNamed } from '../../search/campaign/general/planned-faults.ts';
-import { EXCESSIVE_COST } from '../../search/campaign/run-report.ts';
-import {
-  asExpected,
-  exitCodeOf,
-  failingFindings,
-  hasTestedNothing,
-  isUnfinished,
-  whyUnverified,
-} from './campaign-outcome.ts';
+import { EXCESSIVE_COST } from '../../search/executor/run-report.ts';
+import { asExpected, campaignExitCode, gateOf, isUnfinished } from './campaign-outcome.ts';
 
 /** The budgets that the advice suggests, in minutes. Longer budgets are whole hours. */
 const BUDGETS = [2, 3, 5, 10, 15, 20, 30, 45, 60, 90];
@@ -28,6 +22,9 @@ const MARGIN = { usual: 1.25, shortened: 2 };
 
 /** This many runs show a bug with a probability of 94% if a quarter of the runs with its fault do. */
 const MIN_RUNS_PER_FAULT = 10;
+
+const UNDECIDED_ADVICE =
+  'The time ran out, or the replays had no verdict. Raise --budget, or replay the finding to see why.';
 
 export interface CampaignVerdict {
   /** True only if the campaign has ended with the exit code 0. */
@@ -43,10 +40,10 @@ export const MARKS: Readonly<Record<`${Validity}`, string>> = { true: '✓', fal
 /** `momus` is the command that invokes Momus. */
 export function verdictOf(state: CampaignState, momus: string): CampaignVerdict {
   const { record, tally } = state;
-  const code = exitCodeOf(state);
+  const [code, gate] = [campaignExitCode(state), gateOf(state)];
   if (record.expect === 'bugs-found') return verdictOnSeededBugs(state, code);
-  const reason = whyUnverified(state);
-  const isBroken = record.isGeneral && hasTestedNothing(state) && tally.total.runs > 0;
+  const reason = whyUnverified(gate);
+  const isBroken = gate.hasTestedNothing && tally.total.runs > 0;
   if (isBroken && code !== EXIT.invalid) {
     const [{ system }] = [...tally.specs.values()] as [TestSpec];
     const command = `${momus} test ${quoted(system)} --world virtual --nemesis none`;
@@ -59,7 +56,7 @@ export function verdictOf(state: CampaignState, momus: string): CampaignVerdict 
   }
   const noun = record.known === undefined ? 'finding' : 'new finding';
   const shortfall = isUnfinished(state) || isBroken ? undefined : shortfallOf(state);
-  if (failingFindings(state).length > 0) {
+  if (failingFindings(gate).length > 0) {
     const verdict = verdictOnFindings(state, noun, code, momus);
     const besides = [
       reason && !record.isGeneral && !isUnfinished(state) && `Besides, ${reason}.`,
@@ -72,7 +69,11 @@ export function verdictOf(state: CampaignState, momus: string): CampaignVerdict 
   if (isUnfinished(state))
     return { valid: 'unknown', text: `no ${noun} so far, but the campaign is unfinished`, advice: '' };
   const advice = shortfall === undefined ? adviceOnLength(state) : `The campaign was too short: ${shortfall}`;
-  if (reason !== undefined) return { valid: 'unknown', text: `no verdict, because ${reason}`, advice };
+  if (reason !== undefined) {
+    const isUndecided = gate.findings.some((finding) => finding.isUndecided);
+    const text = `no verdict, because ${reason}`;
+    return { valid: 'unknown', text, advice: isUndecided ? UNDECIDED_ADVICE : advice };
+  }
   // Only `--update-known` lets a campaign with new findings pass.
   const accepted = tally.findings.all.filter(({ status }) => status === 'new').length;
   const text = accepted > 0 ? `${counted(accepted, noun)}, accepted with --update-known` : `no ${noun}`;
@@ -94,7 +95,7 @@ function verdictOnSeededBugs(state: CampaignState, code: number): CampaignVerdic
 }
 
 function verdictOnFindings(state: CampaignState, noun: string, code: number, momus: string): CampaignVerdict {
-  const failing = failingFindings(state);
+  const failing = failingFindings(gateOf(state));
   const others = failing.filter(({ status }) => status !== 'documented');
   const [count, documented] = [others.length, failing.length - others.length];
   const weaknesses = counted(documented, 'documented weakness');
@@ -109,7 +110,7 @@ function verdictOnFindings(state: CampaignState, noun: string, code: number, mom
     return {
       valid: 'unknown',
       text: `${counted(count, noun)} without a verdict`,
-      advice: others.every(({ fastest }) => fastest.isRecurrence)
+      advice: others.every(({ fastest }) => fastest.origin === 'series')
         ? `If the earlier failure is fixed or no longer matters, run \`${momus} accept\`, and pass its file with --known.`
         : `Replay ${them} to see why.`,
     };

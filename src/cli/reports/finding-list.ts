@@ -1,9 +1,11 @@
 import { printable } from '../../../histories/text/printable.ts';
 import { counted } from '../../core/text/counts.ts';
 import { isWrongData } from '../../findings/cause.ts';
-import type { KnownFinding } from '../../findings/entry.ts';
+import type { Entry } from '../../findings/entry.ts';
 import type { Finding } from '../../findings/finding.ts';
-import { broadKey, evidenceKey } from '../../findings/symptom.ts';
+import { isCertain } from '../../findings/gate.ts';
+import { quotationKey } from '../../findings/messages.ts';
+import { broadKey } from '../../findings/symptom.ts';
 import { TRAITS, type Trait } from '../../findings/traits.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
@@ -23,7 +25,7 @@ const MAX_FILES = 3;
 export interface FindingReport {
   readonly findings: readonly Finding[];
   /** Known findings that no run has shown. */
-  readonly unseen: readonly KnownFinding[];
+  readonly unseen: readonly Entry[];
   /** The servers with their versions. */
   readonly versions?: readonly string[] | undefined;
   /** The command that accepts the new findings. */
@@ -42,28 +44,24 @@ export function findingName({ subject, kinds, valid, fastest }: Finding, width: 
 
 /** Names the fastest run of a finding: `seed 22`. */
 export function originOf({ fastest }: Finding): string {
-  if (fastest.isRecurrence) return 'replay of an earlier failure';
-  return fastest.isProbe ? 'failover probe' : `seed ${fastest.seed}`;
+  if (fastest.origin === 'series') return 'replay of an earlier failure';
+  return fastest.origin === 'probe' ? 'failover probe' : `seed ${fastest.seed}`;
 }
 
 /** Says how often a finding has occurred: `3 of 8 runs`. */
 export function frequencyOf({ count, isProbeOnly, isReplayOnly, fastest }: Finding, runs: number): string {
   if (isProbeOnly) return 'only in a failover probe';
   if (isReplayOnly) return 'only in a replay';
-  return count === 1 && fastest.isTrial && !fastest.isProbe && !fastest.isRecurrence
+  return count === 1 && fastest.origin === 'extra'
     ? 'only in an extra run'
     : `${Math.min(count, runs)} of ${counted(runs, 'run')}`;
 }
 
-/** Whether a finding is a confirmed violation. */
-export function isCertain({ valid, fastest }: Finding): boolean {
-  return valid === false && !fastest.isUnconfirmed;
-}
-
-/** Whether a finding makes the campaign fail. Without a known-findings file, every finding does. */
-export function isFailing({ status }: Finding, hasKnown: boolean): boolean {
-  return !hasKnown || status === 'new';
-}
+const ORIGINS = {
+  extra: 'in an extra run: a trial of a search or of a reduction',
+  probe: 'in an extra run that pauses nodes to measure the failover time',
+  series: 'in the replay of an earlier failure',
+} as const;
 
 const REDUCTION_TEXTS = {
   none: 'not reduced',
@@ -96,9 +94,12 @@ const TRAIT_LABELS: Readonly<Record<Trait, string>> = {
   kinds: 'anomaly',
   frames: 'frame',
   errors: 'error',
+  messages: 'message',
   differences: 'difference',
   requests: 'request',
   tests: 'test',
+  after: 'after',
+  lost: 'lost',
 };
 
 /** Describes what a finding has shown beyond its entry in the known-findings file. */
@@ -108,6 +109,11 @@ export function untriagedTraitsOf({ id, untriaged }: Finding): string[] {
       (value) => `${TRAIT_LABELS[name]} ${value}, which the entry ${id} does not list`,
     ),
   );
+}
+
+/** Names the entries that have the symptom of a new finding, and says how they differ. */
+export function resemblancesOf({ resembles = [] }: Finding): string[] {
+  return resembles.map((text) => printable(`resembles the entry ${text}`));
 }
 
 /** Describes the published bugs that a finding resembles. */
@@ -135,15 +141,8 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
     ...fact(valid === false && kinds.length > 1, 'also', kinds.slice(1).join(', ')),
     ...(untriaged === undefined ? traitFacts(finding) : []),
     ...untriagedTraitsOf(finding).map((text): Pointer => ['new', text]),
-    ...fact(
-      fastest.isTrial,
-      'seen',
-      fastest.isProbe
-        ? 'in an extra run that pauses nodes to measure the failover time'
-        : fastest.isRecurrence
-          ? 'in the replay of an earlier failure'
-          : 'in an extra run: a trial of a search or of a reduction',
-    ),
+    ...resemblancesOf(finding).map((text): Pointer => ['new', text]),
+    ...fact(fastest.origin, 'seen', fastest.origin && ORIGINS[fastest.origin]),
     ...fact(reference !== undefined, status === 'known' ? 'reason' : 'source', reference),
     ...pointersOf(finding),
   ];
@@ -169,7 +168,7 @@ function byLikelyBug(findings: readonly Finding[]): Finding[][] {
     const key = JSON.stringify([
       system,
       bugs,
-      isQuoted && !cause ? [evidenceKey(summary), traits.frames] : (cause ?? id),
+      isQuoted && !cause ? [quotationKey(summary), traits.frames] : (cause ?? id),
     ]);
     groups.set(key, [...(groups.get(key) ?? []), finding]);
   }
@@ -222,7 +221,11 @@ export function findingList(report: FindingReport, style: Style): string {
   };
   const known = withStatus('known');
   const knownLines = known.map((one) =>
-    line(one.id, `${findingName(one, width / 2)}, ${counted(one.count, 'run')}`, one.reference),
+    line(
+      one.id,
+      `${findingName(one, width / 2)}, ${counted(one.count, 'run')}${one.isUndecided ? ', undecided' : ''}`,
+      one.reference,
+    ),
   );
   const unseenLines = unseen.map(({ id, finding, reason, link }) =>
     line(id, finding ?? reason ?? link ?? ''),
@@ -235,7 +238,7 @@ export function findingList(report: FindingReport, style: Style): string {
     ...(known.some(({ faultClass }) => faultClass)
       ? [
           paint.dim(
-            wrap('A known finding hides another bug with the same symptom and class of faults.', width, '  '),
+            wrap('A known finding hides another bug with the same symptom and evidence.', width, '  '),
           ),
         ]
       : []),

@@ -1,9 +1,10 @@
 import { counted } from '../../core/text/counts.ts';
 import type { Finding } from '../../findings/finding.ts';
+import { isFailing } from '../../findings/gate.ts';
 import { byGroup } from '../../report/blind-spots.ts';
 import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
 import type { CampaignResult } from './campaign-result.ts';
-import { evidenceOf, factsOf, findingName, frequencyOf, isFailing } from './finding-list.ts';
+import { evidenceOf, factsOf, findingName, frequencyOf } from './finding-list.ts';
 
 const MAX_NAME_LENGTH = 200;
 

@@ -5,6 +5,8 @@ import { reasonFor, reasonForGroup } from '../../core/spec/accept.ts';
 import { BlindSpots, evidenceOf, strictVerdicts, unverifiedVerdicts } from '../../core/spec/blind-spots.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import { isError } from '../../findings/failure.ts';
+import type { SavedBug } from '../../findings/saved-bug.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
 import { sourcePlacesOf } from '../../report/formats/source-places.ts';
 import type { SuiteCase } from '../../report/formats/suite-case.ts';
@@ -17,7 +19,7 @@ import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
 import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
 import { WANTED_CONFIDENCE } from '../../search/regress/confidence.ts';
 import type { Attempt, BugSearch } from '../../search/regress/find-bug.ts';
-import { isConclusive, type SavedBug, showsBug } from '../../search/regress/same-bug.ts';
+import { isConclusive, showsBug } from '../../search/regress/same-bug.ts';
 import { confidenceSpots, confidenceText } from './confidence.ts';
 
 /** The expected result of a saved test: it passes, or it still shows its bug. */
@@ -191,7 +193,7 @@ function caseOfRun(
   const kinds = anomalyKinds(outcome);
   const kindsText = kinds.slice(0, MAX_KINDS).join(', ');
   const [kind = 'invalid'] = kinds;
-  const isSavedBug = showsBug(result, expected.bug);
+  const isSavedBug = showsBug(result, expected.bug, !expected.passes);
   if (isSavedBug && !expected.passes)
     return {
       file,
@@ -203,7 +205,10 @@ function caseOfRun(
       isSavedBug,
     };
   const savedKinds = expected.bug.anomalies.slice(0, MAX_KINDS).join(', ');
-  const difference = savedKinds === kindsText ? 'with another error' : `instead of ${savedKinds}`;
+  const difference =
+    savedKinds === kindsText
+      ? `with another ${kinds.some(isError) ? 'error' : 'symptom'}`
+      : `instead of ${savedKinds}`;
   const found = isSavedBug ? kindsText : `fails differently: ${kindsText} ${difference}`;
   return { file, state: 'failed', found, kind, ...explained(), seconds, isSavedBug };
 }

@@ -10,9 +10,9 @@ export function reportFile(flag: string | true, defaultFile: string): string {
 }
 
 /** Runs an action that writes a file for `flag`. Turns any error into a `UsageError` that names the flag and the file. */
-export function withWriteErrors(flag: string, file: string, action: () => void): void {
+export function withWriteErrors<T>(flag: string, file: string, action: () => T): T {
   try {
-    action();
+    return action();
   } catch (cause) {
     throw new UsageError(`${flag}: can't write ${file}: ${(cause as Error).message}`, { cause });
   }

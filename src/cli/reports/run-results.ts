@@ -1,10 +1,9 @@
-import { together } from '../../../checkers/compose.ts';
 import { printable } from '../../../histories/text/printable.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { isRejection } from '../../core/spec/blind-spots.ts';
 import { counted, stoppedAfter } from '../../core/text/counts.ts';
 import { type SiteVisits, trialsByKind } from '../../core/world/sites.ts';
-import { EXIT, exitCode } from '../../findings/exit-codes.ts';
+import { type Result, worstExitCode } from '../../findings/gate.ts';
 import { wrap } from '../../report/layout.ts';
 import { serversText } from '../../report/servers.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
@@ -112,14 +111,16 @@ export function warnOfMissingLogs(
   for (const line of missing ?? []) err(paintErr.yellow(printable(line)));
 }
 
-/** Returns the exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. */
-export function worstExitCode(results: readonly RunResult[]): number {
-  const valid = together(
-    results.flatMap((result) =>
-      result.state === 'judged' ? [isUnconfirmed(result.outcome) ? 'unknown' : result.outcome.valid] : [],
-    ),
-  );
-  const crashes = results.filter((result) => result.state === 'crashed');
-  if (valid === false || crashes.length === 0) return exitCode(valid);
-  return crashes.every(({ blame }) => blame === 'user') ? EXIT.usage : EXIT.crash;
+export function exitCodeOfRuns(results: readonly RunResult[]): number {
+  return worstExitCode(results.flatMap(resultsOf));
+}
+
+/** A stopped run has no result, so it neither passes nor fails. */
+export function resultsOf(result: RunResult): Result[] {
+  if (result.state !== 'judged')
+    return result.state === 'stopped' ? [] : [result.blame === 'user' ? 'usage' : 'crash'];
+  const { outcome } = result;
+  return [
+    isUnconfirmed(outcome) || outcome.valid === 'unknown' ? 'unknown' : outcome.valid ? 'valid' : 'invalid',
+  ];
 }

@@ -10,6 +10,6 @@ export function acceptCommand(program: Command, terminal: Terminal, finish: SetE
     .argument('[id...]', 'the IDs of findings (default: all new findings of the latest campaign)')
     .action(async (ids: readonly string[], flags: AcceptFlags) => {
       const { accept } = await import('../commands/accept.ts');
-      finish(accept(ids, flags, terminal));
+      finish(await accept(ids, flags, terminal));
     });
 }

@@ -68,6 +68,8 @@ export interface PastFailure extends Positions {
   readonly anomalies: readonly string[];
   /** The normalized errors of its crashes and failed assertions. */
   readonly errors?: readonly string[] | undefined;
+  /** The symptoms of its stale reads, which may have shown lost data. Releases up to 0.10.0 did not save them. */
+  readonly symptoms?: readonly string[] | undefined;
   /** The test from which to draw new runs. Releases up to 0.7.0 did not save it. */
   readonly recipe?: Recipe | undefined;
   /** The program's failure rate at that time, if it was measured. With a recipe, it is the recipe's rate. */

@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { anomaliesShowing, type Failure } from '../../findings/compare.ts';
+import { anomaliesShowing, type Failure } from '../../findings/failure.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 

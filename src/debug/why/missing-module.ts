@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
-import { isError } from '../../findings/compare.ts';
+import { isError } from '../../findings/failure.ts';
 
 const MISSING = /(?:Cannot find (?:package|module)|No module named) '([^']+)'/;
 

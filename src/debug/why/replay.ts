@@ -5,7 +5,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { DataTrail } from '../../core/world/data-trail.ts';
 import { allOf } from '../../core/world/happening.ts';
-import { anomaliesIn } from '../../findings/compare.ts';
+import { anomaliesIn } from '../../findings/failure.ts';
 import { judge } from '../../run/judging/judge.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import { type PerformListeners, performTest } from '../../run/perform/perform-test.ts';

@@ -2,7 +2,8 @@ import type { History } from '../../../histories/history.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import { anomaliesIn, failureOf, isSameFailure } from '../../findings/compare.ts';
+import { compare } from '../../findings/compare.ts';
+import { anomaliesIn, failureOf } from '../../findings/failure.ts';
 import { violationTime } from '../../report/violation-time.ts';
 import { LATER, type Violation } from './violation.ts';
 
@@ -45,7 +46,7 @@ export function trialSpecOf(run: FailedRun, violation: Violation): TrialSpec {
 function isFirstAndOnlyKind(violation: Violation, { outcome, history }: FailedRun): boolean {
   return anomaliesIn(outcome.verdicts).every(
     (reported) =>
-      isSameFailure(violation, failureOf(reported)) &&
+      compare(violation, failureOf(reported)) === 'same' &&
       violationTime(reported.anomaly, history) >= violation.shown,
   );
 }

@@ -4,7 +4,7 @@ import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INFO } from '../../../histories/op.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
-import { anomaliesShowing, type Failure, firstFailureOf } from '../../findings/compare.ts';
+import { anomaliesShowing, type Failure, firstFailureOf } from '../../findings/failure.ts';
 import { decisiveEvents } from '../../report/decisive-events.ts';
 import { lostWriteOf } from '../../report/lost-write.ts';
 import { crashesFirst, eventOf, violationTime } from '../../report/violation-time.ts';

@@ -1,17 +1,17 @@
 import { type Cause, dependsOnFaults } from '../../findings/cause.ts';
 import type { Finding } from '../../findings/finding.ts';
-import type { KnownCauses } from '../../findings/known.ts';
+import type { KnownBugs } from '../../findings/known.ts';
 import { explainingKeys } from '../../findings/symptom.ts';
 
 /** Decides when a running campaign announces a finding: once, and as soon as it is unlikely to merge with an earlier or known finding. */
 export class Announcer {
-  private readonly known: Pick<KnownCauses, 'accepted'>;
+  private readonly known: Pick<KnownBugs, 'accepted'>;
   private readonly ids = new Set<string>();
   /** The symptoms that were announced before their judgement, until a judgement has given one of them its final ID. */
   private readonly provisional = new Set<string>();
   private readonly symptoms = new Set<string>();
 
-  constructor(known: Pick<KnownCauses, 'accepted'>) {
+  constructor(known: Pick<KnownBugs, 'accepted'>) {
     this.known = known;
   }
 

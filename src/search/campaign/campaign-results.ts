@@ -1,38 +1,27 @@
-import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
-import type { Campaign, CampaignTest, RunParts } from '../../core/spec/campaign/campaign.ts';
+import type { Campaign, CampaignTest } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import { testIdOf } from '../../core/spec/campaign/test-id.ts';
 import { supplySecrets } from '../../core/spec/secret-parameters.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
-import { causesOf } from '../../findings/cause.ts';
-import type { KnownFinding } from '../../findings/entry.ts';
+import { causesOf } from '../../findings/causes-of.ts';
+import type { Entry } from '../../findings/entry.ts';
 import type { Finding, Reduction } from '../../findings/finding.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
 import { causesFromSummary } from '../../findings/summary-causes.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { StoreError } from '../../store/store-error.ts';
+import type { Chunk, RunReport, WholeRun } from '../executor/chunk.ts';
 import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
 import { ReductionQueue } from '../reduce/reduction-queue.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { buildIdWith } from './build.ts';
 import { type CampaignOptions, stateOf } from './campaign-record.ts';
-import { type CampaignState, type Ending, factsIn, type Lead } from './campaign-state.ts';
-import type { Chunk, RunReport, WholeRun } from './chunk.ts';
+import { type CampaignFacts, type CampaignState, type Ending, factsIn } from './campaign-state.ts';
 import { planOf } from './general/gaps.ts';
-import { Leads } from './general/leads.ts';
 import { UPGRADES } from './general/scenarios.ts';
-import { withUpgradeAdvice } from './general/upgrade-advice.ts';
-import { keepLead, keepRun } from './keep-run.ts';
-import {
-  type EarlierFailure,
-  EarlierFailures,
-  type Replay,
-  reductionFor,
-} from './learned/earlier-failures.ts';
-import { Series } from './learned/series.ts';
-import { RunCosts } from './run-costs.ts';
-import { withAllKinds } from './run-report.ts';
+import { keepRun } from './keep-run.ts';
+import type { Learned } from './learned/learned.ts';
 import { Scheduler } from './scheduler.ts';
 import { StoppedRuns } from './stopped-runs.ts';
 import { readResults, readRun, storedRun } from './stored-names.ts';
@@ -55,7 +44,7 @@ export class CampaignResults {
   /** The build ID of the interrupted process, if it differs from this build. Its runs were then discarded. */
   readonly otherBuild: string | undefined;
   /** The entries of the known-findings file; undefined if there is none. */
-  readonly known: readonly KnownFinding[] | undefined;
+  readonly known: readonly Entry[] | undefined;
   readonly sites: SiteTables;
   readonly stopped = new StoppedRuns();
   readonly folder: CampaignFolder;
@@ -63,20 +52,24 @@ export class CampaignResults {
   storeError: StoreError | undefined;
   /** The time limit in ms; infinite if there is none. */
   readonly limit: number;
-  protected readonly scheduler: Scheduler;
-  protected readonly reductions: ReductionQueue;
-  protected readonly costs: RunCosts;
-  protected readonly earlierFailures: EarlierFailures;
-  /** Only an open-ended general campaign has one. With a fixed set of runs, each run must depend on its seed alone. */
-  readonly series: Series | undefined;
-  private readonly leads: Leads;
+  readonly store: Store;
+  readonly scheduler: Scheduler;
+  readonly reductions: ReductionQueue;
+  /** When the campaign began, as an ISO 8601 time. */
+  startedAt = new Date().toISOString();
+  /** Whether the active runs are being stopped. */
+  isStopped = false;
+  /** Why no further run begins. */
+  protected ending: Ending | undefined;
+  /** The error that ended the campaign early. Later results are dropped, since they may be wrong for the same reason. */
+  protected failure: { readonly error: unknown } | undefined;
+  /** Receives the findings that a stored failure is the first to show. */
+  protected onFindings: (findings: readonly Finding[]) => void = () => {};
   private readonly failedTrials: RunSummary[] = [];
   private readonly build: string;
   private readonly options: CampaignOptions;
-  private startedAt = new Date().toISOString();
   /** The state as of the campaign's end. */
   private finalState: CampaignState | undefined;
-  protected readonly store: Store;
   private readonly began = performance.now();
   /** The real time that earlier processes spent on the resumed runs, in ms. */
   private earlierElapsed = 0;
@@ -86,17 +79,15 @@ export class CampaignResults {
     campaign: Campaign,
     store: Store,
     fresh: boolean,
-    known?: readonly KnownFinding[],
-    options: CampaignOptions = {},
+    known: readonly Entry[] | undefined,
+    options: CampaignOptions,
+    earlier: Learned | undefined,
   ) {
     this.known = known;
     this.options = options;
     this.campaign = campaign;
     this.store = store;
     this.tests = new Map(campaign.tests.map((test) => [testIdOf(test), test]));
-    this.series =
-      campaign.series !== undefined && this.isOpenEnded ? new Series(store.folder, campaign) : undefined;
-    const earlier = this.series?.earlier;
     this.tally = new Tally(
       new Map([...this.tests].map(([id, test]) => [id, test.resolved.spec])),
       this.isGeneral,
@@ -104,16 +95,17 @@ export class CampaignResults {
       this.isGeneral ? planOf(campaign) : undefined,
       earlier,
     );
-    this.costs = new RunCosts(earlier?.runCosts);
-    this.leads = new Leads(this.tally.novelty);
-    this.earlierFailures = new EarlierFailures(store, this.tally, earlier?.failures ?? []);
     if (this.hasUpgrades) this.tally.expectUpgrades();
     this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
-    this.reductions = new ReductionQueue(this.tally.findings, {
-      limit: this.limit,
-      elapsed: () => this.elapsed,
-      runTime: () => this.scheduler.runTime,
-    });
+    this.reductions = new ReductionQueue(
+      this.tally.findings,
+      {
+        limit: this.limit,
+        elapsed: () => this.elapsed,
+        runTime: () => this.scheduler.runTime,
+      },
+      options.updatesKnown,
+    );
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
     this.scheduler = new Scheduler(
@@ -148,7 +140,7 @@ export class CampaignResults {
         this.reductions.spent += reduction.took ?? 0;
       }
       this.folder.read((line) => this.restoreLine(readRun<IndexLine>(line)));
-      for (const line of failedTrials) if (this.tests.has(line.testId)) this.addFailedTrial(line);
+      for (const line of failedTrials) if (this.tests.has(line.testId)) this.countExtra(line);
     } else this.folder.startOver((line) => (line as IndexLine).valid !== true);
     return interrupted && last.build !== this.build ? last.build : undefined;
   }
@@ -174,11 +166,16 @@ export class CampaignResults {
   }
 
   get isEndless(): boolean {
-    return this.campaign.tests.some(({ seeds }) => !Number.isFinite(seedCount(seeds)));
+    return isEndless(this.campaign);
   }
 
   get isOpenEnded(): boolean {
-    return this.isEndless || this.campaign.stop.time !== undefined;
+    return isOpenEnded(this.campaign);
+  }
+
+  /** Whether further runs may begin. */
+  get isRunning(): boolean {
+    return this.ending === undefined;
   }
 
   /** The coverage of sites, by system. */
@@ -205,102 +202,54 @@ export class CampaignResults {
     return performance.now() - this.began;
   }
 
-  /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
-  protected storeExtraFailures(reports: readonly RunReport[], chunk: Chunk): Finding[] {
-    if (reports.length === 0) return [];
+  /** Stores and counts a failure outside the campaign's runs, and returns its line. `onCounted` precedes the announcement of its findings. */
+  storeExtraFailure(
+    report: RunReport,
+    chunk: Chunk,
+    origin: NonNullable<RunSummary['origin']>,
+    onCounted?: (line: RunSummary) => void,
+  ): RunSummary {
+    const found = this.withCauses(report);
+    if (this.failure !== undefined) return found;
     this.folder.ensureOwn();
-    const findings = reports.flatMap((report) => {
-      const found = {
-        ...this.withCauses(report),
-        isTrial: true,
-        run: this.persist(() => keepRun(this.store, report, chunk, this.isGeneral)),
-      } as const;
-      return this.addFailedTrial(
-        {
-          ...found,
-          causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
-        },
-        report.whole,
-      );
-    });
-    this.persist(() => this.writeRecord());
-    return findings;
-  }
-
-  /** Stores and counts the replay of an earlier failure, unless it has passed. Returns the new findings. */
-  protected storeReplay(
-    failure: EarlierFailure,
-    { chunk, rejection }: Replay,
-    report?: RunReport,
-  ): Finding[] {
-    const { earlierFailures, tally } = this;
-    const undecided = (reason: string) => {
-      const report = earlierFailures.undecided(failure, chunk, reason);
-      return report ? this.storeRecurrence(failure, report, chunk) : [];
+    const run = found.run ?? this.persist(() => keepRun(this.store, report, chunk, this.isGeneral));
+    const line = {
+      ...found,
+      origin,
+      run,
+      causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
     };
-    if (rejection !== undefined) return undecided(`the module rejects that run: ${rejection}`);
-    if (report === undefined) return [];
-    const { valid, kinds, lacksFinalReads } = report.line;
-    if (valid === 'unknown') return undecided(`its replay is ${kinds?.[0]}`);
-    const found = valid === true ? [] : this.storeRecurrence(failure, report, chunk);
-    if (valid === 'crashed') return found;
-    const hasRecurred = !valid && earlierFailures.recursIn(failure, this.failedTrials.at(-1)!.causes!);
-    if (!hasRecurred && lacksFinalReads)
-      return [...found, ...undecided(`another failure ends its replay early: ${kinds?.[0]}`)];
-    earlierFailures.settle(failure, hasRecurred);
-    if (failure.origin && !hasRecurred) tally.followUps.addFailure(failure.origin);
-    return found;
-  }
-
-  /** If the replay was the same run as before, its reduction still holds. */
-  private storeRecurrence(failure: EarlierFailure, report: RunReport, chunk: Chunk): Finding[] {
     const { findings } = this.tally;
-    const before = new Set(findings.all.map(({ id }) => id));
-    this.storeExtraFailures([{ ...report, line: { ...report.line, isRecurrence: true } }], chunk);
-    const original = this.failedTrials.at(-1)!;
-    const reduction = reductionFor(failure, original);
-    const cause = original.causes?.find(({ symptom }) => symptom === reduction?.cause?.symptom);
-    if (cause !== undefined && original.run !== undefined)
-      this.storeReduction({ ...reduction, of: findings.caseOf(cause), original, run: original.run });
-    // The time is better spent on new bugs.
-    if (findings.of(failure.id)) this.reductions.withdraw(original);
-    return findings.all.filter(({ id }) => !before.has(id));
+    const before = new Set(findings.all.map(({ id, status }) => `${id} ${status}`));
+    this.countExtra(line, report.whole);
+    onCounted?.(line);
+    this.persist(() => this.writeRecord());
+    this.onFindings(findings.all.filter(({ id, status }) => !before.has(`${id} ${status}`)));
+    return line;
   }
 
-  /** Failures that turned out to be known share a record for each case, so that the record does not grow with their number. */
   protected storeReduction(reduction: Reduction): void {
     const { findings } = this.tally;
-    const { of, cause, explainedBy = 'known', trials = 0, took = 0 } = reduction;
-    const key = `${of}: ${cause === undefined ? explainedBy : findings.reductions.size}`;
-    const earlier = findings.reductions.get(key);
-    const sums = {
-      trials: trials + (earlier?.trials ?? 0),
-      took: took + (earlier?.took ?? 0),
-      repeats: 1 + (earlier?.repeats ?? 0),
-    };
-    findings.addReduction(key, cause === undefined ? { ...reduction, ...sums } : reduction);
+    const { size } = findings.reductions;
+    findings.record(reduction);
     this.folder.ensureOwn();
-    if (earlier === undefined) this.persist(() => this.writeRecord());
+    if (findings.reductions.size > size) this.persist(() => this.writeRecord());
   }
 
-  /** Stores and counts a trial of a reduction that has shown another failure. Returns the new findings. */
-  protected storeFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
-    const findings = this.addFailedTrial(line, whole);
-    this.folder.ensureOwn();
-    this.persist(() => this.writeRecord());
-    return findings;
-  }
-
-  /** Stores and counts the runs that are new. A few failing runs of each finding are written, before their index lines. Returns the new findings. */
-  protected storeReports(reports: readonly RunReport[], chunk: Chunk, parts?: RunParts): Finding[] {
+  /** Stores and counts the runs that are new. A few failing runs of each finding are written, before their index lines. */
+  protected storeReports(
+    reports: readonly RunReport[],
+    chunk: Chunk,
+    lineOf: (report: RunReport) => RunSummary,
+    onCounted: (report: RunReport) => void,
+  ): void {
     this.folder.ensureOwn();
     const at = Math.round(this.elapsed);
     const lines: IndexLine[] = [];
     const findings: Finding[] = [];
     for (const report of reports) {
-      const summary = parts ? this.withParts(report, parts) : this.withCauses(report);
-      const isSingle = this.isGeneral && chunk.spec.nodes === 1;
-      const line = this.note(isSingle ? withoutReplicaDoubt(summary) : summary, summary.took ?? report.took);
+      const summary = lineOf(report);
+      const line = this.note(summary, summary.took ?? report.took);
       if (line === undefined) continue;
       this.tally.addCpu(report.cpu);
       // With a fixed set of runs, the results must not depend on the order in which the runs end.
@@ -309,16 +258,16 @@ export class CampaignResults {
       this.persist(() => report.sites && this.sites.add(chunk.spec, report.sites, at));
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
       findings.push(...this.count(lines.at(-1)!));
-      if (parts !== undefined) this.leads.add(report, chunk.spec);
+      onCounted(report);
       this.offer(lines.at(-1)!, report.whole);
-      findings.push(...this.storeExtraFailures(report.further ?? [], chunk));
+      for (const further of report.further ?? []) this.storeExtraFailure(further, chunk, 'extra');
     }
     if (lines.length > 0) this.persist(() => this.folder.append(lines.map(storedRun)));
-    return findings;
+    this.onFindings(findings);
   }
 
   /** Writes to the store, unless that has failed before. */
-  protected persist<T>(write: () => T): T | undefined {
+  persist<T>(write: () => T): T | undefined {
     try {
       return this.storeError === undefined ? write() : undefined;
     } catch (error) {
@@ -328,42 +277,24 @@ export class CampaignResults {
     }
   }
 
-  private addFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
-    this.failedTrials.push(line);
-    const findings = this.tally.addFailedTrial(line);
-    this.offer(line, whole);
-    return findings;
-  }
-
-  private withCauses(report: RunReport): RunSummary {
-    const { whole } = report;
-    const line = this.isGeneral ? withAllKinds(report) : report.line;
+  /** A run's line with the causes of its violation. */
+  withCauses({ line, whole }: RunReport): RunSummary {
     const test = this.tests.get(line.testId);
-    if (line.valid !== false || whole === undefined || test === undefined) return line;
+    if (line.valid !== false || line.causes || whole === undefined || test === undefined) return line;
     const causes = causesOf(test.resolved, whole.outcome, historyOf(whole));
     return causes.length === 0 ? line : { ...line, causes };
   }
 
-  private withParts(report: RunReport, drawn: RunParts): RunSummary {
-    const line = withUpgradeAdvice(this.withCauses(report));
-    const { cpuTime = 0, shrinkTime = 0 } = line.native?.counts ?? {};
-    // A native batch draws its own faults, and may use several cores.
-    const isNative = line.native !== undefined && line.native.unavailable === undefined;
-    return {
-      ...line,
-      parts: isNative
-        ? { ...drawn, faults: [], ingredients: [], avoided: undefined }
-        : { ...drawn, ...(line.native && { group: 'other' }) },
-      took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
-      ...(!isNative && this.tally.novelty.newIn(report)),
-      ...(this.tally.findings.haveOldSymptoms(this.tally.causesOf(line)) && { isRepeat: true }),
-    };
+  private countExtra(line: RunSummary, whole?: WholeRun): void {
+    this.failedTrials.push(line);
+    this.tally.addExtraFailure(line);
+    this.offer(line, whole);
   }
 
   /** Queues an invalid run for reduction, unless the campaign expects failures (seeded bugs). */
   private offer(line: RunSummary, whole?: WholeRun): void {
     if (this.campaign.expect === 'valid' && line.valid === false)
-      this.reductions.offer(line, this.tests.get(line.testId)!, whole);
+      this.reductions.offer(line, this.tests.get(line.testId)!.resolved, whole);
   }
 
   private note(line: RunSummary, took?: number): RunSummary | undefined {
@@ -371,8 +302,6 @@ export class CampaignResults {
   }
 
   private count({ seen: _, ...line }: RunSummary): Finding[] {
-    this.costs.add(line);
-    this.series?.add(line);
     return this.tally.add(line);
   }
 
@@ -386,19 +315,8 @@ export class CampaignResults {
   }
 
   /** Records why the campaign has ended. Returns `store` instead if its results could not be stored. */
-  protected end(ending: Ending): Ending {
-    const leads = this.persist(() =>
-      this.leads.select((spec, reason) => keepLead(this.store, spec, reason, this.startedAt)),
-    );
-    if (ending !== 'interrupted' && this.tally.total.operations > 0)
-      this.persist(() =>
-        this.series?.save(
-          this.tally,
-          { costs: this.scheduler.learned, runCosts: this.costs.learned },
-          this.earlierFailures,
-        ),
-      );
-    const state = this.stateAt(ending, leads);
+  protected end(facts: CampaignFacts): Ending {
+    const state = this.stateAt({ ...facts, stopped: this.stopped.all });
     this.persist(() => this.folder.write(state.record));
     this.finalState = this.storeError === undefined ? state : { ...state, ending: 'store' };
     return this.finalState.ending!;
@@ -408,24 +326,17 @@ export class CampaignResults {
     this.folder.write(this.stateAt(undefined).record);
   }
 
-  private stateAt(ending: Ending | undefined, leads: readonly Lead[] = []): CampaignState {
-    const { tally, campaign, startedAt, build, options, failedTrials } = this;
-    const endFacts = ending && {
-      ending,
-      runsLeftInSurvey: this.isGeneral
-        ? this.scheduler.runsLeftInSurvey(tally.draws.pendingIn(campaign.tests))
-        : 0,
-      stopped: this.stopped.all,
-      ...(leads.length > 0 && { leads }),
-      series: this.series?.factsOf(tally, this.earlierFailures),
-    };
+  private stateAt(endFacts: CampaignFacts | undefined): CampaignState {
+    const { startedAt, build, options, failedTrials } = this;
     return stateOf(this, { startedAt, build, options, failedTrials, endFacts });
   }
 }
 
-/** A general campaign tests durability on single nodes on purpose, and compares replicas in its other runs. */
-function withoutReplicaDoubt(line: RunSummary): RunSummary {
-  const { doubts = [], ...rest } = line;
-  const others = doubts.filter((doubt) => doubt !== ONE_REPLICA);
-  return others.length === doubts.length ? line : { ...rest, ...(others.length > 0 && { doubts: others }) };
+function isEndless({ tests }: Campaign): boolean {
+  return tests.some(({ seeds }) => !Number.isFinite(seedCount(seeds)));
+}
+
+/** Whether a campaign has no fixed set of runs. Only then may a run depend on earlier runs and campaigns. */
+export function isOpenEnded(campaign: Campaign): boolean {
+  return isEndless(campaign) || campaign.stop.time !== undefined;
 }

@@ -61,10 +61,20 @@ export interface SeriesFacts {
   readonly growth: Growth;
   /** The fault that has struck in the fewest runs. */
   readonly rarest?: { readonly fault: string; readonly runs: number } | undefined;
-  /** The IDs of the earlier failures that neither their replays nor other runs have shown. */
+  /** The IDs of the earlier failures that are gone. */
   readonly passed?: readonly string[] | undefined;
+  /** The searches for the earlier failures whose replays have passed, by ID. */
+  readonly searches?: Readonly<Record<string, SearchProgress>> | undefined;
   /** The names of the current campaign's gaps that an earlier campaign has tested. */
   readonly closedGaps: readonly string[];
+}
+
+/** How far the search for an earlier failure has come, in all campaigns. */
+export interface SearchProgress {
+  readonly runs: number;
+  readonly planned: number;
+  /** The probability that these runs would have shown the bug. Absent if its rate was never measured. */
+  readonly confidence?: number | undefined;
 }
 
 /** A rare error in a passing run. */

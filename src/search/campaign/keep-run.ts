@@ -3,7 +3,7 @@ import { utimesSync } from 'node:fs';
 import { hasNonFlagSettings, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { Store } from '../../store/store.ts';
 import { withStoreErrors } from '../../store/store-error.ts';
-import type { Chunk, RunReport } from './chunk.ts';
+import type { Chunk, RunReport } from '../executor/chunk.ts';
 
 /** Stores a failing run and returns its ID. Returns undefined if the run's index line is enough to reproduce it. */
 export function keepRun(

@@ -1,7 +1,7 @@
 import type { CampaignTest, Group, Guidance } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
-import type { Chunk } from './chunk.ts';
+import type { Chunk } from '../executor/chunk.ts';
 import { nextInSurvey, runsLeftInSurvey, type ScenarioRuns } from './general/survey.ts';
 import { type Learned, testKeyOf } from './learned/learned.ts';
 import { TestRuns } from './test-runs.ts';

@@ -1,8 +1,8 @@
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
 import type { StoppedRun } from '../../run/pool/run-task.ts';
-import type { Chunk, RunReport } from './chunk.ts';
-import { crashLine } from './run-report.ts';
+import type { Chunk, RunReport } from '../executor/chunk.ts';
+import { crashLine } from '../executor/run-report.ts';
 
 /** Until a run of a test has finished, a run counts as hung after this much CPU time without progress, in ms. Loading a program can take seconds. */
 export const FIRST_RUN_STALL = 10_000;

@@ -8,8 +8,11 @@ import type { Plan } from './general/gaps.ts';
 /** The field with the ID of a test. */
 export const TEST_ID = 'cell';
 
-type StoredRun<Run> = Omit<Run, 'testId' | 'parts'> & {
+type StoredRun<Run> = Omit<Run, 'testId' | 'parts' | 'origin'> & {
   readonly [TEST_ID]: string;
+  readonly isTrial?: true;
+  readonly isProbe?: true;
+  readonly isRecurrence?: true;
   /** `families` names the faults without their roles. Releases up to 0.8.0 stored no `cards`. */
   readonly parts?: Omit<RunParts, 'scenario' | 'faults'> & {
     readonly focus: string;
@@ -18,7 +21,10 @@ type StoredRun<Run> = Omit<Run, 'testId' | 'parts'> & {
   };
 };
 
-export function storedRun({ testId, parts, ...run }: RunSummary): StoredRun<RunSummary> {
+const ORIGIN_FLAGS = { extra: {}, probe: { isProbe: true }, series: { isRecurrence: true } } as const;
+
+export function storedRun({ testId, parts, origin, ...fields }: RunSummary): StoredRun<RunSummary> {
+  const run = { ...fields, ...(origin && { isTrial: true as const, ...ORIGIN_FLAGS[origin] }) };
   if (parts === undefined) return { [TEST_ID]: testId, ...run };
   const { scenario, faults, ...rest } = parts;
   const families = [...new Set(faults.map((name) => name.split(' on ')[0]!))];
@@ -26,7 +32,18 @@ export function storedRun({ testId, parts, ...run }: RunSummary): StoredRun<RunS
 }
 
 export function readRun<Run extends RunSummary = RunSummary>(stored: unknown): Run {
-  const { [TEST_ID]: testId, parts, ...run } = stored as StoredRun<RunSummary>;
+  const {
+    [TEST_ID]: testId,
+    parts,
+    isTrial,
+    isProbe,
+    isRecurrence,
+    ...fields
+  } = stored as StoredRun<RunSummary>;
+  const run = {
+    ...fields,
+    ...(isTrial && { origin: isProbe ? 'probe' : isRecurrence ? 'series' : 'extra' }),
+  };
   if (!parts) return { testId, ...run } as Run;
   const { focus, families, cards, ...rest } = parts;
   return { testId, ...run, parts: { scenario: focus, faults: cards ?? families, ...rest } } as unknown as Run;

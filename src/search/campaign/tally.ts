@@ -3,7 +3,7 @@ import { BlindSpots } from '../../core/spec/blind-spots.ts';
 import { closedFaultGaps } from '../../core/spec/gaps.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Cause } from '../../findings/cause.ts';
-import type { KnownFinding } from '../../findings/entry.ts';
+import type { Entry } from '../../findings/entry.ts';
 import type { Finding } from '../../findings/finding.ts';
 import { Findings } from '../../findings/findings.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
@@ -14,10 +14,10 @@ import { NativeTally } from '../native/native-tally.ts';
 import { isReplayable } from '../reduce/reduction-queue.ts';
 import { Avoidance } from './general/avoidance.ts';
 import { DrawTally } from './general/draw-tally.ts';
-import { FollowUps } from './general/follow-ups.ts';
 import { faultGaps, type Gap, type Plan, sizeGaps, workloadGaps } from './general/gaps.ts';
 import { Novelty } from './general/novelty.ts';
 import type { Learned } from './learned/learned.ts';
+import { RunCosts } from './run-costs.ts';
 import { SystemCoverage } from './system-coverage.ts';
 
 /** Numbers of runs, by result. */
@@ -58,7 +58,7 @@ export class Tally {
   readonly avoidance: Avoidance;
   readonly draws: DrawTally;
   readonly novelty: Novelty;
-  readonly followUps: FollowUps;
+  readonly costs: RunCosts;
   readonly native = new NativeTally();
   /** Where the runs of traced servers spent CPU time. It omits the runs before a campaign was resumed. */
   cpu: CpuProfile | undefined;
@@ -76,7 +76,7 @@ export class Tally {
   constructor(
     specs: ReadonlyMap<string, TestSpec>,
     isGeneralCampaign = false,
-    known?: readonly KnownFinding[],
+    known?: readonly Entry[],
     plan?: Plan,
     earlier?: Learned,
   ) {
@@ -87,7 +87,7 @@ export class Tally {
     this.avoidance = new Avoidance(this.findings, earlier?.recentRuns);
     this.draws = new DrawTally(earlier?.draws);
     this.novelty = new Novelty(earlier?.novelty);
-    this.followUps = new FollowUps(earlier?.formerFailures);
+    this.costs = new RunCosts(earlier?.runCosts);
     for (const id of specs.keys())
       this.tests.set(id, {
         ...noCounts(),
@@ -123,7 +123,7 @@ export class Tally {
     this.native.add(line);
     this.draws.add(line);
     this.novelty.add(line);
-    this.followUps.add(line);
+    this.costs.add(line);
     if (line.gaps?.[COMPLETE_UPGRADE]) this.hasCompleteUpgrade = true;
     total.operations += line.operations;
     total.faults += line.faults;
@@ -147,10 +147,11 @@ export class Tally {
   }
 
   /** Counts a failure outside the campaign's runs. Only a probe or a replay can fail although all of those runs pass. Returns the new findings. */
-  addFailedTrial(line: RunSummary): Finding[] {
-    if (line.isProbe || (line.isRecurrence && line.valid === false)) {
+  addExtraFailure(line: RunSummary): Finding[] {
+    if (line.origin === 'probe' || (line.origin === 'series' && line.valid === false)) {
       const test = this.tests.get(line.testId)!;
-      for (const counts of [this.total, test]) counts[line.isProbe ? 'failedProbes' : 'recurrences']++;
+      for (const counts of [this.total, test])
+        counts[line.origin === 'probe' ? 'failedProbes' : 'recurrences']++;
       countKinds(test, line);
     }
     const spec = this.specs.get(line.testId)!;

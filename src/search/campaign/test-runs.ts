@@ -4,8 +4,8 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
 import { declaredCrashLimit } from '../crash-points/search.ts';
+import type { Chunk } from '../executor/chunk.ts';
 import { Trials } from '../explore/trials.ts';
-import type { Chunk } from './chunk.ts';
 import { NATIVE } from './general/scenarios.ts';
 import { Positions } from './positions.ts';
 

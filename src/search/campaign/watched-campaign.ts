@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { KnownFinding } from '../../findings/entry.ts';
+import type { Entry } from '../../findings/entry.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
@@ -41,12 +41,12 @@ export class WatchedCampaign {
       this.tally = new Tally(
         new Map(Object.entries(tests as Readonly<Record<string, TestSpec>>)),
         record.isGeneral === true,
-        record.known as KnownFinding[] | undefined,
+        record.known as Entry[] | undefined,
         plan,
       );
       if (facts.hasUpgrades) this.tally.expectUpgrades();
       for (const [id, reduction] of reductions) this.tally.findings.addReduction(id, reduction);
-      for (const line of failedTrials) this.tally.addFailedTrial(this.remember(line));
+      for (const line of failedTrials) this.tally.addExtraFailure(this.remember(line));
     }
     this.readOffset = this.folder.follow(this.readOffset, (line) => this.addRun(readRun(line)));
     return {

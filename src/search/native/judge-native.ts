@@ -6,7 +6,8 @@ import { historyOf } from '../../../histories/builder.ts';
 import type { OpEvent } from '../../../histories/op.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { IntegrityResult } from '../../core/world/world.ts';
-import { normalized, symptomKeyOf, violationsOf } from '../../findings/symptom.ts';
+import { normalized } from '../../findings/messages.ts';
+import { symptomKeyOf, violationsOf } from '../../findings/symptom.ts';
 import { integrityVerdict } from '../../run/perform/integrity.ts';
 
 /** The way in which a native run has failed. */

@@ -69,6 +69,17 @@ export function withIsolationsForKills(spec: Scripted, nodes: readonly NodeId[])
   return withoutClass({ ...spec, script: { ...spec.script, faults } }, CRASH);
 }
 
+/** The script with power losses that leave the files with these patterns intact. */
+export function withSparedFiles(spec: Scripted, patterns: readonly string[]): Scripted {
+  if (patterns.length === 0) return spec;
+  const faults = spec.script.faults.map((fault) =>
+    fault.kind === 'disk/lose-unsynced'
+      ? { ...fault, spares: [fault.spares ?? [], patterns].flat().join(' ') }
+      : fault,
+  );
+  return { ...spec, script: { ...spec.script, faults } };
+}
+
 export function classesIn(spec: Scripted): FaultClass[] {
   return classesOf(faultNamesIn(spec));
 }

@@ -2,7 +2,8 @@ import { dependsOnFaults } from '../../findings/cause.ts';
 import { drawnSettings, settingName, withoutSettings } from '../../findings/drawn-settings.ts';
 import { minimize } from '../shrink/minimize.ts';
 import { hasSameClass } from './needed-class.ts';
-import { type Failing, FEW_ATTEMPTS, type Match, type ScriptTrials } from './script-trials.ts';
+import { FEW_ATTEMPTS, type Match, type ScriptTrials } from './script-trials.ts';
+import type { Failing } from './trial-causes.ts';
 
 /** A bug rarely needs more settings. If more remain, the trials without them have probably passed only because their schedules differed. */
 const MAX_SETTINGS = 3;

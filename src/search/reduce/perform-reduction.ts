@@ -9,9 +9,10 @@ import { resolveStoredSpec } from '../../run/stored-runs/resolve-stored-spec.ts'
 import { isFile } from '../../store/plain-file.ts';
 import { SPEC_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
-import type { Executor, WholeRun } from '../campaign/chunk.ts';
+import type { Chunk, Executor, RunReport, WholeRun } from '../executor/chunk.ts';
 import { reduce } from './reduce.ts';
 import type { ReductionQueue, Waiting } from './reduction-queue.ts';
+import type { TrialEnd } from './script-trials.ts';
 import { shrinkFinding } from './shrink-finding.ts';
 
 /** The campaign in which a reduction runs. */
@@ -27,7 +28,7 @@ export interface ReductionContext {
   isStopped(): boolean;
   isOverdue(): boolean;
   /** Receives each stored trial that has shown a symptom which no run of the campaign has. */
-  onOtherFailure(line: RunSummary, whole: WholeRun): void;
+  onOtherFailure?(report: RunReport, chunk: Chunk): void;
 }
 
 /**
@@ -42,26 +43,29 @@ export async function performReduction(
   const of = findings.caseOf(cause);
   const lines = new WeakMap<WholeRun, RunSummary>();
   let took = 0;
-  const performOnce = async (spec: TestSpec | undefined, skipsSnapshots: boolean) => {
-    if (spec === undefined || isStopped()) return undefined;
-    const chunk = { testId: line.testId, spec, seeds: [spec.seed], untilInvalid: false, isUrgent: true };
-    const [report] = await executor.perform({ ...chunk, skipsSnapshots, skipsConfirmation: true });
+  const chunkOf = (spec: TestSpec): Chunk => {
+    return { testId: line.testId, spec, seeds: [spec.seed], untilInvalid: false, isUrgent: true };
+  };
+  const performOnce = async (spec: TestSpec | undefined, skipsSnapshots: boolean): Promise<TrialEnd> => {
+    if (spec === undefined || isStopped()) return 'no verdict';
+    const [report] = await executor.perform({ ...chunkOf(spec), skipsSnapshots, skipsConfirmation: true });
     took += Math.round(report?.took ?? 0);
     queue.spent += Math.round(report?.took ?? 0);
-    if (report?.line.valid !== false || report.whole === undefined) return undefined;
+    if (report?.line.valid !== false || report.whole === undefined)
+      return report?.line.valid === true ? 'passed' : 'no verdict';
     lines.set(report.whole, report.line);
     return report.whole;
   };
   const perform = (spec: TestSpec) => performOnce(spec, false);
-  /** Repeats a trial from time zero, which also yields its logs. Resolves to undefined if the result differs. */
-  const confirm = async (trial: WholeRun) => {
-    if (!lines.get(trial)?.isFromSnapshot) return trial;
-    const repeated = await performOnce(trial.outcome.spec, true);
-    return repeated?.outcome.fingerprint === trial.outcome.fingerprint ? repeated : undefined;
+  /** Repeats a run from time zero, which also yields its logs. Resolves to undefined if the result differs. */
+  const repeat = async (spec: TestSpec | undefined, fingerprint: string | undefined) => {
+    const run = await performOnce(spec, true);
+    return typeof run !== 'string' && run.outcome.fingerprint === fingerprint ? run : undefined;
   };
-  const whole = inMemory ?? (await performOnce(await storedSpec(store, line.run!), true));
-  if (whole === undefined || whole.outcome.fingerprint !== line.fingerprint)
-    return isStopped() ? undefined : { of, took };
+  const confirm = async (trial: WholeRun) =>
+    lines.get(trial)?.isFromSnapshot ? repeat(trial.outcome.spec, trial.outcome.fingerprint) : trial;
+  const whole = inMemory ?? (await repeat(await storedSpec(store, line.run!), line.fingerprint));
+  if (whole === undefined) return isStopped() ? undefined : { of, took, isUndecided: true };
 
   let originalRun = line.run;
   const keep = (run: WholeRun, suffix: string) => {
@@ -73,19 +77,18 @@ export async function performReduction(
   };
   const reportOthers = async (trial: WholeRun, others: readonly Cause[]) => {
     const causes = others.filter((other) => !findings.hasSymptomOf(other));
-    const run = causes.length > 0 && (await confirm(trial));
-    if (run)
-      context.onOtherFailure(
-        { ...lines.get(run)!, causes, run: keep(run, 'while-reducing'), isTrial: true },
-        run,
-      );
+    const run = causes.length > 0 && context.onOtherFailure && (await confirm(trial));
+    if (!run) return;
+    const found = { ...lines.get(run)!, causes, run: keep(run, 'while-reducing') };
+    context.onOtherFailure!({ line: found, whole: run, took: 0 }, chunkOf(run.outcome.spec));
   };
   let reporting = Promise.resolve();
   let isOver = false;
   const failing = { test, cause, whole };
-  const reduced = await reduce(failing, findings.known, {
+  const reduced = await reduce(failing, queue.knownFor(cause), {
     width,
-    perform: async (spec) => ((isOver ||= !isFinal && queue.isOutOfTime(cause)) ? undefined : perform(spec)),
+    perform: async (spec) =>
+      (isOver ||= !isFinal && !queue.mustFinish && queue.isOutOfTime(cause)) ? 'no verdict' : perform(spec),
     isOver: () => isOver || isStopped(),
     onOtherCauses: (trial, others) => {
       reporting = reporting.then(() => reportOthers(trial, others));
@@ -102,7 +105,13 @@ export async function performReduction(
   const isOutOfTime = () => isStopped() || context.isOverdue() || (!isFinal && queue.exceeds('usual'));
   const isShrinkable = reduced.whole !== whole && !isOver && isNew({ of, ...result }, findings);
   const smallest = isShrinkable
-    ? await shrinkFinding(failing, { cause: result.cause, whole: reduced.whole }, perform, isOutOfTime)
+    ? await shrinkFinding(
+        failing,
+        { cause: result.cause, whole: reduced.whole },
+        result.files,
+        perform,
+        isOutOfTime,
+      )
     : reduced;
   const confirmed = await confirm(smallest.whole);
   const small = confirmed ? { ...smallest, whole: confirmed } : { cause: result.cause, whole };

@@ -1,23 +1,30 @@
 import { type Cause, dependsOnFaults, effectiveFaults } from '../../findings/cause.ts';
 import { classOf, type FaultClass, severityOf, worstClassOf } from '../../findings/fault-classes.ts';
+import { POWER_LOSS } from '../../findings/fault-names.ts';
 import type { Reduction } from '../../findings/finding.ts';
 import { classId } from '../../findings/finding-id.ts';
-import { type KnownCauses, neededNames, PREVIOUS_RELEASE } from '../../findings/known.ts';
+import { type KnownBug, neededNames, PREVIOUS_RELEASE } from '../../findings/known.ts';
 import { broadKey } from '../../findings/symptom.ts';
 import { judgeFailure } from './judge-failure.ts';
 import { faultNamesIn, withoutFaults } from './milder-faults.ts';
 import { hasSameClass } from './needed-class.ts';
-import { type Failing, FEW_ATTEMPTS, type Match, ScriptTrials, type TrialRunner } from './script-trials.ts';
+import { FEW_ATTEMPTS, type Match, ScriptTrials, type TrialRunner } from './script-trials.ts';
+import type { Failing } from './trial-causes.ts';
 
-/** A failure that no known cause explains has a `cause`, and `whole` is the smallest run with that cause. */
+/** A failure that no known bug explains has a `cause`, and `whole` is the smallest run with that cause. */
 export type Reduced = Reduction & Pick<Failing, 'whole'>;
 
 /** Judges a failure. If it is new, finds which kinds of faults it needs, by replaying the run as a script with parts removed. */
-export async function reduce(failing: Failing, known: KnownCauses, runner: TrialRunner): Promise<Reduced> {
+export async function reduce(
+  failing: Failing,
+  known: readonly KnownBug[],
+  runner: TrialRunner,
+): Promise<Reduced> {
   const { cause, whole } = failing;
   const trials = new ScriptTrials(failing, runner);
   try {
-    const judgement = await judgeFailure(failing, known.of(cause), known.suspectsOf(cause), trials);
+    const judgement = await judgeFailure(failing, known, trials);
+    if (judgement.isKnown === 'undecided') return { whole, trials: trials.count, isUndecided: true };
     if (judgement.isKnown) {
       const { explainedBy } = judgement;
       const despite = worstClassOf(effectiveFaults(cause));
@@ -31,12 +38,14 @@ export async function reduce(failing: Failing, known: KnownCauses, runner: Trial
       ...judgement.settings,
       ...(match?.script.upgradeFrom === undefined ? [] : [PREVIOUS_RELEASE]),
     ];
+    const files = needs === POWER_LOSS ? judgement.files : undefined;
     return {
       whole: match?.whole ?? whole,
       trials: trials.count,
-      cause: withClass(reduced, needs, settings),
+      cause: withClass(reduced, needs, settings, files),
       ...(judgement.isClassKnown && { needs }),
       settings,
+      ...(files && { files }),
       ...(runner.isOver() && { isUnfinished: true }),
       ...(!judgement.isProven && { isInconclusive: true }),
     };
@@ -45,9 +54,17 @@ export async function reduce(failing: Failing, known: KnownCauses, runner: Trial
   }
 }
 
-function withClass(cause: Cause, needs: FaultClass, settings: readonly string[]): Cause {
+function withClass(
+  cause: Cause,
+  needs: FaultClass,
+  settings: readonly string[],
+  files?: readonly string[],
+): Cause {
   if (!dependsOnFaults(cause)) return cause;
-  return { ...cause, id: classId(cause.subject, broadKey(cause.symptom), needs, neededNames(settings)) };
+  return {
+    ...cause,
+    id: classId(cause.subject, broadKey(cause.symptom), needs, neededNames(settings), files),
+  };
 }
 
 /** Tries each kind of the needed class alone, and then does without the other kinds one by one. Further seeds rarely show a rare symptom. */

@@ -1,4 +1,3 @@
-import type { CampaignTest } from '../../core/spec/campaign/campaign.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -9,11 +8,14 @@ import {
   isConsequence,
   isWrongData,
 } from '../../findings/cause.ts';
-import { severityOf, worstClassOf } from '../../findings/fault-classes.ts';
+import { compare, signatureOf } from '../../findings/compare.ts';
+import { NO_FAULT, severityOf, worstClassOf } from '../../findings/fault-classes.ts';
+import { POWER_LOSS } from '../../findings/fault-names.ts';
 import type { Findings } from '../../findings/findings.ts';
+import type { KnownBug } from '../../findings/known.ts';
 import { isSmaller, type RunSummary } from '../../findings/run-summary.ts';
 import { broadKey, explainingKeys, LOSS } from '../../findings/symptom.ts';
-import type { WholeRun } from '../campaign/chunk.ts';
+import type { WholeRun } from '../executor/chunk.ts';
 import { isSlow } from './script-trials.ts';
 
 /** The shares of a campaign's time on its threads for all reductions, and for those that decide which findings of wrong data there are. */
@@ -30,6 +32,9 @@ const FINAL_TRIALS = { perRun: 1 / 3, simulated: 400, traced: 60 };
 
 /** The most failing runs that wait: for each case, and in memory. */
 const MAX_WAITING = { perCase: 3, inMemory: 100 };
+
+/** After this many replays without a verdict, further failures of a case lose their priority. */
+const MAX_UNDECIDED = 3;
 
 /** Why a failure waits, the most pressing reason first. The first two decide the findings and the exit code. */
 const NEED = { class: 0, firstReplay: 1, explanation: 2, furtherReplay: 3 } as const;
@@ -63,12 +68,15 @@ export function isReplayable({ world, crash, interleave, trial }: TestSpec, line
 export class ReductionQueue {
   /** The ms that trials have taken in this process and in earlier ones, also for active reductions. */
   spent = 0;
+  /** Whether the findings will become entries, so that each needs a complete reduction. */
+  readonly mustFinish: boolean;
   private readonly findings: Findings;
   private readonly budget: TimeBudget;
   private readonly waiting = new Map<string, Waiting[]>();
   private readonly active = new Map<Waiting, Need>();
 
-  constructor(findings: Findings, budget: TimeBudget) {
+  constructor(findings: Findings, budget: TimeBudget, mustFinish = false) {
+    this.mustFinish = mustFinish;
     this.budget = budget;
     this.findings = findings;
   }
@@ -88,10 +96,10 @@ export class ReductionQueue {
     const key = this.findings.caseOf(cause);
     const isQueued =
       this.waiting.has(key) || [...this.active.keys()].some((one) => this.findings.caseOf(one.cause) === key);
-    return isQueued && this.findings.reductionsOf(cause).length === 0;
+    return isQueued && !this.findings.isJudged(cause);
   }
 
-  offer(line: RunSummary, { resolved: test }: CampaignTest, whole?: WholeRun): void {
+  offer(line: RunSummary, test: ResolvedSpec, whole?: WholeRun): void {
     if (!isReplayable(test.spec, line)) return;
     for (const cause of line.causes ?? []) {
       if (this.needOf(cause) === undefined) continue;
@@ -160,7 +168,7 @@ export class ReductionQueue {
     return Number.isFinite(limit) && elapsed() < Math.min(limit / 2, MAX_OUTAGE_DELAY);
   }
 
-  private mayBeKnown(cause: Cause): boolean {
+  mayBeKnown(cause: Cause): boolean {
     return this.findings.known.accepted(cause).length > 0 || cause.documented !== undefined;
   }
 
@@ -171,20 +179,39 @@ export class ReductionQueue {
     );
   }
 
+  /** The known bugs that may explain a failure. If the file is being updated, an entry that lacks evidence first gets a reduction. */
+  knownFor(cause: Cause): readonly KnownBug[] {
+    const { known, reductions } = this.findings;
+    if (!this.mustFinish) return known.of(cause);
+    const isSettled = ({ id, isAccepted, needs, files }: KnownBug) =>
+      (isAccepted && !known.entry(id)!.after && (needs !== POWER_LOSS || files || !dependsOnFaults(cause))) ||
+      reductions.values().some((one) => one.cause && !one.isUnfinished && known.findingOf(one) === id);
+    return known.of(cause).filter(isSettled);
+  }
+
   /** Undefined if a failure needs no replay. */
   private needOf(cause: Cause): Need | undefined {
-    const { findings } = this;
+    const { findings, mustFinish } = this;
     if (isConsequence(cause)) return undefined;
     if (cause.documented) return cause.documented.after === undefined ? undefined : NEED.furtherReplay;
     const entry = findings.entryOf(cause);
-    const isJudged = findings.reductionsOf(cause).length > 0;
-    if (!dependsOnFaults(cause)) return entry || isJudged ? undefined : NEED.explanation;
+    if (entry !== undefined && entry.needs === undefined && (!mustFinish || !dependsOnFaults(cause)))
+      return undefined;
+    const isJudged = findings
+      .reductionsOf(cause)
+      .some(({ isUndecided, isUnfinished, repeats = 1 }) =>
+        isUndecided ? repeats >= MAX_UNDECIDED : !(isUnfinished && mustFinish),
+      );
+    const suspects = this.knownFor(cause).filter((bug) => compare(bug, signatureOf(cause)) !== 'other');
+    if (!dependsOnFaults(cause)) {
+      if (isJudged || entry?.needs === NO_FAULT) return undefined;
+      return entry !== undefined || mustFinish ? NEED.firstReplay : NEED.explanation;
+    }
     const worst = worstClassOf(effectiveFaults(cause));
-    const suspects = findings.known.suspectsOf(cause);
-    if (entry !== undefined && entry.needs === undefined) return undefined;
-    const isTypical = suspects.some(
-      ({ needs, symptom }) => needs === worst && symptom === broadKey(cause.symptom),
-    );
+    // Such a failure cannot change the exit code, which an entry's failure can.
+    const isTypical =
+      suspects.every(({ isAccepted }) => !isAccepted) &&
+      suspects.some(({ needs, symptom }) => needs === worst && symptom === broadKey(cause.symptom));
     if (isJudged || isTypical) return NEED.furtherReplay;
     return suspects.length === 0 ? NEED.class : NEED.firstReplay;
   }

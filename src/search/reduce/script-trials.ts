@@ -1,19 +1,22 @@
 import type { History } from '../../../histories/history.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { lacksFinalReads } from '../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { type Cause, causesOf, isConsequence, ownKeyOf } from '../../findings/cause.ts';
+import { type Cause, isConsequence, ownKeyOf } from '../../findings/cause.ts';
+import { compare } from '../../findings/compare.ts';
 import { PAUSE } from '../../findings/fault-names.ts';
-import { broadKey, coveringKeys, explainingKeys, symptomsOf } from '../../findings/symptom.ts';
+import { broadKey, coveringKeys, symptomsOf } from '../../findings/symptom.ts';
 import { scriptOf } from '../../run/perform/script-of.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWith } from '../../run/user-files/registry-with.ts';
-import type { WholeRun } from '../campaign/chunk.ts';
+import type { WholeRun } from '../executor/chunk.ts';
 import { endedAt, STEADY_MARGIN, startOf } from '../shrink/less-time.ts';
 import { derivedSeeds } from '../shrink/reducer.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { withoutSteering } from '../shrink/without-steering.ts';
 import type { Scripted } from './milder-faults.ts';
+import { acceptTrial, type Failing } from './trial-causes.ts';
 
 /** How many further seeds a script gets before it counts as passing. Traced runs take seconds, so they get fewer. */
 const SEEDS = { simulated: 8, traced: 4 };
@@ -24,20 +27,14 @@ const FREQUENT = { simulated: 4, traced: 3 };
 /** The number of attempts for a variation that is unlikely to fail, or that is one of many. */
 export const FEW_ATTEMPTS = 2;
 
-/** A failing run to judge. */
-export interface Failing {
-  /** The campaign's test, without the settings that were drawn for this run. */
-  readonly test: ResolvedSpec;
-  readonly cause: Cause;
-  readonly whole: WholeRun;
-}
+/** The run if it is invalid. A trial that was not run, ended with an error or is `unknown` has no verdict. */
+export type TrialEnd = WholeRun | 'passed' | 'no verdict';
 
 /** Performs the trials of a reduction. */
 export interface TrialRunner {
   /** How many trials may run at once. */
   readonly width: number;
-  /** Resolves to the run if it is invalid, and to undefined otherwise. */
-  perform(spec: TestSpec): Promise<WholeRun | undefined>;
+  perform(spec: TestSpec): Promise<TrialEnd>;
   /** Whether the time has run out, so that `perform` runs nothing any more. */
   isOver(): boolean;
   /** Receives the causes of a trial that has shown another symptom than the original run. */
@@ -66,7 +63,7 @@ export class ScriptTrials {
   count = 0;
   private readonly failing: Failing;
   private readonly runner: TrialRunner;
-  private readonly started = new Map<string, Promise<WholeRun | undefined>>();
+  private readonly started = new Map<string, Promise<TrialEnd>>();
   private readonly results = new Map<string, Match | undefined>();
   private latestAttempt = 0;
 
@@ -97,10 +94,16 @@ export class ScriptTrials {
     if (!this.results.has(key)) {
       this.count++;
       const whole = await run;
-      const cause = whole && this.matchIn(whole);
+      const cause = typeof whole === 'string' ? undefined : this.matchIn(whole, script);
       this.results.set(
         key,
-        cause && { script, attempt, cause, whole: whole!, anomalies: anomalyCount(whole!, cause) },
+        cause && {
+          script,
+          attempt,
+          cause,
+          whole: whole as WholeRun,
+          anomalies: anomalyCount(whole as WholeRun, cause),
+        },
       );
     }
     return this.results.get(key);
@@ -122,6 +125,25 @@ export class ScriptTrials {
       return match;
     }
     return undefined;
+  }
+
+  /**
+   * Whether the symptom vanishes in a script: `passes` attempts lack it. Further attempts replace those without a verdict. Undefined if
+   * none has a verdict.
+   */
+  async vanishes(script: Scripted, passes: number): Promise<boolean | undefined> {
+    let passed = 0;
+    for (const attempt of this.attempts.slice(0, passes + FEW_ATTEMPTS)) {
+      if (await this.shows(script, attempt)) {
+        this.latestAttempt = attempt;
+        return false;
+      }
+      const end = await this.start(script, attempt).run;
+      // Another failure may have ended the run before it could show the symptom.
+      const hasVerdict = typeof end === 'string' ? end === 'passed' : !lacksFinalReads(end.outcome);
+      if (hasVerdict && ++passed === passes) break;
+    }
+    return passed > 0 || undefined;
   }
 
   /** Whether a script shows the symptom so often that a variation without it is evidence. */
@@ -159,11 +181,17 @@ export class ScriptTrials {
     return { key, run: this.started.get(key)! };
   }
 
-  private matchIn(run: WholeRun): Cause | undefined {
+  private matchIn(run: WholeRun, script: Scripted): Cause | undefined {
     const { test, cause, whole } = this.failing;
-    // A replaced fault may go further beyond the system's fault model than the original.
-    if (run.outcome.beyond.length > whole.outcome.beyond.length) return undefined;
-    const causes = causesOf(test, run.outcome, historyOf(run));
+    const { causes, match } = acceptTrial(
+      this.failing,
+      run,
+      (other) =>
+        compare({ symptom: other.symptom }, { symptom: cause.symptom }) !== 'other' ||
+        ownKeyOf(other) === ownKeyOf(cause),
+    );
+    // Sparing a file may leave an actor's disk in a state that no power loss could.
+    if (script.script.faults.some((fault) => 'spares' in fault)) return match;
     const seen = [cause.symptom, ...symptomsOf(whole.outcome).map(({ key }) => key)].map(broadKey);
     const isOther = (other: Cause) =>
       !isConsequence(other) &&
@@ -176,13 +204,7 @@ export class ScriptTrials {
         cause.faults.includes(PAUSE));
     const others = causes.filter(isOther);
     if (others.length > 0) this.runner.onOtherCauses(run, others);
-    return causes.find(
-      (other) =>
-        other.follows === undefined &&
-        other.documented === undefined &&
-        (explainingKeys(cause.symptom).includes(broadKey(other.symptom)) ||
-          ownKeyOf(other) === ownKeyOf(cause)),
-    );
+    return match;
   }
 }
 

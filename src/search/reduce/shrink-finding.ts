@@ -1,15 +1,18 @@
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { causesOf, effectiveFaults, ownKeyOf } from '../../findings/cause.ts';
+import type { Cause } from '../../findings/cause.ts';
+import { effectiveFaults, ownKeyOf } from '../../findings/cause.ts';
+import { compare, signatureOf } from '../../findings/compare.ts';
 import { worstClassOf } from '../../findings/fault-classes.ts';
 import { symptomsOf } from '../../findings/symptom.ts';
 import { scriptOf } from '../../run/perform/script-of.ts';
-import type { WholeRun } from '../campaign/chunk.ts';
 import { startOf } from '../shrink/less-time.ts';
 import { safeCandidate } from '../shrink/safe-candidate.ts';
 import { shrinkFunctionTest } from '../shrink/shrink-function-test.ts';
 import { shrinkRun } from '../shrink/shrink-run.ts';
 import { historyOf, type TrialResult } from '../shrink/trial-runs.ts';
-import { type Failing, isSlow, type TrialRunner } from './script-trials.ts';
+import type { TrialEnd } from './script-trials.ts';
+import { isSlow, type TrialRunner } from './script-trials.ts';
+import { acceptTrial, type Failing } from './trial-causes.ts';
 
 /** The most trials for one finding. */
 const MAX_TRIALS = { simulated: 200, traced: 30 };
@@ -18,11 +21,12 @@ type Reduced = Pick<Failing, 'cause' | 'whole'>;
 
 /**
  * Shrinks a reduced run as `momus shrink` would, until `isOver` or a limit of trials ends the search, and returns the smallest run so
- * far. Nobody reviews the result before it stands for the finding, so it must have the same class of faults and no further symptom.
+ * far. Nobody reviews the result before it stands for the finding, so it must have the same class of faults, the same lost `files` and no further symptom.
  */
 export async function shrinkFinding(
   { test, whole: original }: Failing,
   reduced: Reduced,
+  files: readonly string[] | undefined,
   perform: TrialRunner['perform'],
   isOver: () => boolean,
 ): Promise<Reduced> {
@@ -34,17 +38,15 @@ export async function shrinkFinding(
   let smallest = reduced;
   let latest = { key: JSON.stringify(start), run: reduced };
 
-  const asSameFinding = (run: WholeRun | undefined): Reduced | undefined => {
-    if (run === undefined || run.outcome.beyond.length > whole.outcome.beyond.length) return undefined;
-    const seen = causesOf(test, run.outcome, historyOf(run));
-    const match = seen.find(
-      (other) =>
-        other.symptom === cause.symptom &&
-        other.key === cause.key &&
-        (other.follows ?? other.documented) === undefined &&
-        worstClassOf(effectiveFaults(other)) === worstClassOf(effectiveFaults(cause)) &&
-        other.variants?.[0]?.frame === cause.variants?.[0]?.frame,
-    );
+  const needs = worstClassOf(effectiveFaults(cause));
+  const bug = { symptom: cause.symptom, frame: signatureOf(cause).frame, files };
+  const isSame = (other: Cause) =>
+    compare(bug, signatureOf(other)) === 'same' &&
+    other.key === cause.key &&
+    worstClassOf(effectiveFaults(other)) === needs;
+  const asSameFinding = (run: TrialEnd): Reduced | undefined => {
+    if (typeof run === 'string') return undefined;
+    const { causes: seen, match } = acceptTrial({ test, cause, whole }, run, isSame);
     const hasOthers = seen.some((other) => !symptoms.some(({ key }) => key === ownKeyOf(other)));
     // A later campaign does not shrink a known finding, so its entry must cover the variants of the unshrunk run.
     return match && !hasOthers

@@ -1,9 +1,7 @@
 import type { LoadLength } from '../../core/function-test/run/load-meter.ts';
-import { tracesPrograms } from '../../core/spec/auto-world.ts';
 import { type FailureRate, type PastFailure, runsToConfirm } from '../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { MICROSECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { earlierRelease } from '../../core/world/semantics.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { isInvalid, type JudgedRun, type RunResult, withFurther } from '../../run/pool/run-task.ts';
@@ -13,12 +11,13 @@ import { LookAhead, type SearchTask } from '../look-ahead.ts';
 import { confidenceAfter, runsForConfidence } from './confidence.ts';
 import { fixedPartOf, lengthened, RecipeLoad } from './load.ts';
 import { otherRuns, performExtraRuns } from './other-runs.ts';
-import { MIN_SCRIPTS, planOf, type Step } from './plan.ts';
+import { MIN_SCRIPTS, type Step } from './plan.ts';
 import { realTimeRuns } from './real-time.ts';
 import { recheck } from './recheck.ts';
 import { isConclusive, showsBug } from './same-bug.ts';
 import { isCrashState, searchAgain } from './saved-crash.ts';
-import { drawsOf, recipeRateOf, recipeTestOf, scriptTestOf, scriptVariantsOf } from './variants.ts';
+import { searchFor } from './search-plan.ts';
+import { drawsOf, recipeRateOf, recipeTestOf } from './variants.ts';
 
 /** One run of a search, with its relation to the saved run. */
 export interface Attempt {
@@ -70,9 +69,6 @@ export interface FindBugOptions {
   /** Receives the most runs that will follow. */
   readonly onPlan?: (runs: number) => void;
 }
-
-/** The fewest conclusive runs, since a partial fix may leave the bug with a lower rate. */
-const MIN_DRAWS = { traced: 5, simulated: 20 };
 
 /** This many conclusive runs are followed by one long run. */
 const RUNS_PER_LONG_RUN = 12;
@@ -189,21 +185,8 @@ class BugFinder {
   private async tryVariants({ outcome: { counts } }: JudgedRun): Promise<void> {
     const { resolved, past, options, load } = this;
     const { spec } = resolved;
-    const scripted = scriptTestOf(spec, past);
-    const variants = {
-      recipe: drawsOf(recipeTestOf(resolved, past), 'draw'),
-      script: scripted && scriptVariantsOf(resolved, scripted, counts.leaderChanges),
-    };
-    const rate = recipeRateOf(spec, past);
-    const cost = past.cost ?? estimatedCost(counts.events);
-    const hasCost = past.cost !== undefined || (resolved.kind === 'system' && tracesPrograms(spec));
-    let steps = planOf(
-      { rate, cost },
-      scripted && { rate: past.script ?? past.rate, cost: past.script?.cost ?? cost },
-      options.runs ?? (hasCost ? undefined : runsToConfirm(spec)),
-    );
-    const fewest = tracesPrograms(spec) ? MIN_DRAWS.traced : MIN_DRAWS.simulated;
-    const needed = options.runs ?? Math.max(fewest, runsForConfidence(rate));
+    const { variants, rate, needed, steps: planned } = searchFor(resolved, past, counts, options.runs);
+    let steps = planned;
     options.onPlan?.(1 + Math.min(steps.length, needed + MIN_SCRIPTS));
 
     const { threads } = options.driver;
@@ -276,9 +259,4 @@ class BugFinder {
       sufficientRuns: Number.isFinite(needed) ? needed + MIN_SCRIPTS : undefined,
     };
   }
-}
-
-/** The rough CPU time of a traced run, for a file without a measured cost. */
-function estimatedCost(events = 0): Nanos {
-  return SECOND + events * 150 * MICROSECOND;
 }

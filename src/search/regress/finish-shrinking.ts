@@ -2,6 +2,7 @@ import { anomalyKinds } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
+import { focusedOn } from '../../findings/saved-bug.ts';
 import type { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import { safeCandidate } from '../shrink/safe-candidate.ts';
 import { shrinkFunctionTest } from '../shrink/shrink-function-test.ts';
@@ -10,7 +11,7 @@ import type { TrialPool } from '../shrink/trial-runs.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import type { MeasureOptions } from './measure.ts';
 import type { Probe } from './probes.ts';
-import { focusedOn, showsBug } from './same-bug.ts';
+import { showsBug } from './same-bug.ts';
 
 /** A test with at most this many operations and faults is small enough. */
 const SMALL = 8;

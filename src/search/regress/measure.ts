@@ -5,6 +5,7 @@ import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { processTreeCpuTime } from '../../core/watchdog/cpu-time.ts';
 import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+import type { SavedBug } from '../../findings/saved-bug.ts';
 import type { RunBudget } from '../../run/pool/run-budget.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
@@ -12,7 +13,7 @@ import { runsForConfidence } from './confidence.ts';
 import { type Milestones, neededMilestones } from './milestones.ts';
 import { isSequential, narrowingsOf } from './narrow.ts';
 import { SEARCH_BUDGET } from './plan.ts';
-import { isConclusive, type SavedBug, showsBug } from './same-bug.ts';
+import { isConclusive, showsBug } from './same-bug.ts';
 import { drawsOf, recipeTestOf, scriptTestOf, type Variants } from './variants.ts';
 
 /** The runs that rate the script and each candidate recipe, and the failures that the final measurement aims at. */

@@ -1,13 +1,13 @@
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { type Recipe, recipeFor, withRecipe } from '../../core/spec/recipe.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
-import { anomaliesIn } from '../../findings/compare.ts';
+import { anomaliesIn } from '../../findings/failure.ts';
+import { symptomFieldsOf, withoutOtherCrashes } from '../../findings/saved-bug.ts';
 import { scriptOf } from '../../run/perform/script-of.ts';
 import { positionsIn } from '../../run/stored-runs/positions.ts';
 import { keptSymptomsOf, recipeFileOf } from '../../run/stored-runs/recipe-spec.ts';
 import { resolveStoredSpec } from '../../run/stored-runs/resolve-stored-spec.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
-import { errorsOf, withoutOtherCrashes } from '../regress/same-bug.ts';
 
 /** The failure of a stored run, for comparison with runs of a changed program. */
 export async function pastFailureOf(run: RecordedRun): Promise<PastFailure> {
@@ -22,7 +22,7 @@ export async function pastFailureOf(run: RecordedRun): Promise<PastFailure> {
   const past = {
     semantics,
     anomalies: anomalies.filter((kind) => hasCrash || kind !== 'crashed'),
-    errors: errorsOf(own),
+    ...symptomFieldsOf(own),
     rate: record?.rate,
     ...positionsIn(history, spec),
   };

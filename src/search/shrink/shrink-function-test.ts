@@ -1,6 +1,6 @@
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
-import { firstFailureOf } from '../../findings/compare.ts';
+import { firstFailureOf } from '../../findings/failure.ts';
 import { derivedSeeds, Reducer } from './reducer.ts';
 import {
   type FunctionSpec,

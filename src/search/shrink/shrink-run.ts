@@ -5,7 +5,7 @@ import { INVOKE } from '../../../histories/op.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ScriptedOperation } from '../../core/spec/script.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import { anomaliesIn, failureOf } from '../../findings/compare.ts';
+import { anomaliesIn, failureOf } from '../../findings/failure.ts';
 import { relevantFaults } from '../../report/relevant-faults.ts';
 import { scriptOf } from '../../run/perform/script-of.ts';
 import { excerptsOf } from './excerpts.ts';

@@ -3,7 +3,7 @@ import { JsonlDecoder } from '../../../histories/json/jsonl-decoder.ts';
 import { CONTINUED } from '../../../histories/stuck-events.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { anomaliesShowing, type Failure, type Reported } from '../../findings/compare.ts';
+import { anomaliesShowing, type Failure, type Reported } from '../../findings/failure.ts';
 import type { JudgedRun, SeedRuns } from '../../run/pool/run-task.ts';
 
 /** The budget of a search, in simulated events over all runs. A time budget would give different results on each machine. */

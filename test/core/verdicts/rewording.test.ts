@@ -9,11 +9,11 @@ import type { OpEvent } from '../../../histories/op.ts';
 import { judgeFunctionTest } from '../../../src/core/function-test/judging/judge.ts';
 import type { ResolvedSpec } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
-import { causesOf } from '../../../src/findings/cause.ts';
-import { firstFailureOf } from '../../../src/findings/compare.ts';
+import { causesOf } from '../../../src/findings/causes-of.ts';
+import { firstFailureOf } from '../../../src/findings/failure.ts';
 import { causesFromSummary } from '../../../src/findings/summary-causes.ts';
 import type { JudgedRun } from '../../../src/run/pool/run-task.ts';
-import { reportsOf } from '../../../src/search/campaign/run-report.ts';
+import { reportsOf } from '../../../src/search/executor/run-report.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { keepProjects, project } from '../../worlds/node/project.ts';
 

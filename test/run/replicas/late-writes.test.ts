@@ -1,9 +1,9 @@
 // @module-tag node-internals
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { hasBug } from '../../../src/findings/saved-bug.ts';
 import { symptomsOf } from '../../../src/findings/symptom.ts';
 import { untriaged } from '../../../src/findings/traits.ts';
-import { hasBug } from '../../../src/search/regress/same-bug.ts';
 import { runStore } from '../operations/run-store.ts';
 
 const run = (workload: string, variant: string) =>

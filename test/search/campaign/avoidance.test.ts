@@ -118,7 +118,7 @@ test("the trigger of an earlier campaign's crash is avoided only once the crash 
   const avoidsKills = (hasRecurred: boolean) => {
     const specs = new Map([['testId', campaign.tests[0]!.resolved.spec]]);
     const tally = new Tally(specs, true, [], undefined, { recentRuns } as never);
-    if (hasRecurred) tally.addFailedTrial({ testId: 'testId', seed: 1, valid: false, causes } as never);
+    if (hasRecurred) tally.addExtraFailure({ testId: 'testId', seed: 1, valid: false, causes } as never);
     return Array.from({ length: 100 }, () => tally.avoidance.draw()).some(({ cluster }) => cluster.has(KILL));
   };
   expect([avoidsKills(false), avoidsKills(true)]).toEqual([false, true]);

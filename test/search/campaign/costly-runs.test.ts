@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
-import { localExecutor } from '../../../src/search/campaign/local-executor.ts';
+import { localExecutor } from '../../../src/search/executor/local-executor.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { TRACING } from '../../suite/requirements.ts';
 

@@ -6,10 +6,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
-import { localExecutor } from '../../../src/search/campaign/local-executor.ts';
 import { CampaignPools } from '../../../src/search/campaign/queue/campaign-pools.ts';
 import { queueExecutor } from '../../../src/search/campaign/queue/queue-executor.ts';
 import { serveQueue } from '../../../src/search/campaign/queue/serve.ts';
+import { localExecutor } from '../../../src/search/executor/local-executor.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { NO_REDIS, startRedis } from './redis-server.ts';
 

@@ -3,7 +3,7 @@ import { readCampaign } from '../../../src/core/spec/campaign/campaign-file.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import type { Seed } from '../../../src/core/world/random.ts';
 import { registry } from '../../../src/run/registry.ts';
-import type { Chunk, Executor, RunReport } from '../../../src/search/campaign/chunk.ts';
+import type { Chunk, Executor, RunReport } from '../../../src/search/executor/chunk.ts';
 
 /** The guidance of a campaign whose survey is over, and which avoids nothing. */
 export const UNGUIDED: Guidance = {

@@ -5,7 +5,7 @@ import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
-import { subjectOf } from '../../../src/findings/cause.ts';
+import { subjectOf } from '../../../src/findings/subject.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { worldKeyOf } from '../../../src/run/snapshots/snapshot.ts';
 import { DrawTally } from '../../../src/search/campaign/general/draw-tally.ts';
@@ -13,8 +13,8 @@ import { planOf } from '../../../src/search/campaign/general/gaps.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { deployed } from '../../../src/search/campaign/general/subject.ts';
 import { nextInSurvey } from '../../../src/search/campaign/general/survey.ts';
-import { withAllKinds } from '../../../src/search/campaign/run-report.ts';
 import { Scheduler } from '../../../src/search/campaign/scheduler.ts';
+import { withAllKinds } from '../../../src/search/executor/run-report.ts';
 import { drawSetup } from '../../../src/search/native/draw-native.ts';
 import { noCounts } from '../../../src/search/native/protocol.ts';
 import { compatibleServer } from '../../../src/systems/servers/compatible/compatible-server.ts';

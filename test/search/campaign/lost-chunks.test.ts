@@ -5,11 +5,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { buildId } from '../../../src/search/campaign/build.ts';
-import type { Chunk } from '../../../src/search/campaign/chunk.ts';
 import { type ChunkAnswer, readChunk } from '../../../src/search/campaign/queue/messages.ts';
 import { queueExecutor } from '../../../src/search/campaign/queue/queue-executor.ts';
 import { connectQueue, type QueueServer } from '../../../src/search/campaign/queue/redis.ts';
-import { crashLine } from '../../../src/search/campaign/run-report.ts';
+import type { Chunk } from '../../../src/search/executor/chunk.ts';
+import { crashLine } from '../../../src/search/executor/run-report.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { NO_REDIS, type RedisServer, startRedis } from './redis-server.ts';
 

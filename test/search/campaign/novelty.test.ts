@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { HistoryBuilder } from '../../../histories/builder.ts';
 import { behavioursOf } from '../../../src/run/judging/behaviours.ts';
-import type { RunReport } from '../../../src/search/campaign/chunk.ts';
 import { Novelty } from '../../../src/search/campaign/general/novelty.ts';
+import type { RunReport } from '../../../src/search/executor/chunk.ts';
 
 test('log lines that differ only in their dates, numbers and IDs are one behaviour', () => {
   const log = [

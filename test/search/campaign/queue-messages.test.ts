@@ -5,7 +5,6 @@ import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { NOT_STORED } from '../../../src/core/spec/secrets.ts';
 import type { RunSummary } from '../../../src/findings/run-summary.ts';
 import { registry } from '../../../src/run/registry.ts';
-import type { Chunk, WholeRun } from '../../../src/search/campaign/chunk.ts';
 import {
   readAnswer,
   readChunk,
@@ -14,6 +13,7 @@ import {
   sentWhole,
 } from '../../../src/search/campaign/queue/messages.ts';
 import { onlySystemsIn } from '../../../src/search/campaign/queue/own-systems.ts';
+import type { Chunk, WholeRun } from '../../../src/search/executor/chunk.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
 const temporary = temporaryFolder();

@@ -12,9 +12,9 @@ import {
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RunSummary } from '../../../src/findings/run-summary.ts';
-import type { Chunk } from '../../../src/search/campaign/chunk.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
 import { readRun, storedRun } from '../../../src/search/campaign/stored-names.ts';
+import type { Chunk } from '../../../src/search/executor/chunk.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { campaignOf, fakeExecutor } from './fake-executor.ts';

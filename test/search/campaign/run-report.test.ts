@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { UsageError } from '../../../src/core/errors/usage-error.ts';
 import { DiskError } from '../../../src/core/world/node-program.ts';
 import { blameOf, describeError } from '../../../src/run/perform/describe-error.ts';
-import { reportsOf } from '../../../src/search/campaign/run-report.ts';
+import { reportsOf } from '../../../src/search/executor/run-report.ts';
 import { StoreError } from '../../../src/store/store-error.ts';
 
 const crashed = (error: unknown) =>

@@ -3,8 +3,8 @@ import type { CampaignTest } from '../../../src/core/spec/campaign/campaign.ts';
 import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { registry } from '../../../src/run/registry.ts';
-import type { Chunk } from '../../../src/search/campaign/chunk.ts';
 import { Scheduler } from '../../../src/search/campaign/scheduler.ts';
+import type { Chunk } from '../../../src/search/executor/chunk.ts';
 
 const resolved = resolveSpec({ system: 'abd', seed: 1 }, registry);
 

@@ -1,16 +1,16 @@
 // @module-tag slow
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
 import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import { resolveStoredSpec } from '../../../src/run/stored-runs/resolve-stored-spec.ts';
-import type { Chunk, RunReport } from '../../../src/search/campaign/chunk.ts';
-import { EarlierFailures } from '../../../src/search/campaign/learned/earlier-failures.ts';
+import { earlierFailureOf, regressionOf } from '../../../src/search/campaign/learned/earlier-failure.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
-import { costlyLine } from '../../../src/search/campaign/run-report.ts';
 import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
+import type { Chunk, RunReport } from '../../../src/search/executor/chunk.ts';
+import { costlyLine } from '../../../src/search/executor/run-report.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { fakeExecutor, hitsOf, report } from './fake-executor.ts';
@@ -25,6 +25,8 @@ interface Night {
   /** Changes the report of the nth run. */
   readonly reports?: (n: number, spec: TestSpec) => Partial<RunReport> | undefined;
   readonly interruptsAt?: number;
+  /** Whether the time for searches has passed at the start. */
+  readonly isLate?: boolean;
   /** The IDs of the accepted findings. */
   readonly known?: readonly string[];
 }
@@ -51,11 +53,12 @@ function seriesIn(name: string, argument = "''") {
       }),
     };`,
   );
-  const night = async ({ runs, flags, fails, reports, interruptsAt, known }: Night) => {
+  const night = async ({ runs, flags, fails, reports, interruptsAt, isLate, known }: Night) => {
     const campaign = await readGeneralCampaign(system, { store: store.folder, ...flags } as never);
     const stop = { ...campaign.stop, runs };
     const entries = known?.map((id) => ({ id, reason: 'accepted' }));
     const run = new CampaignRun({ ...campaign, stop }, store, false, entries, { extension: 'add members' });
+    if (isLate) vi.spyOn(run, 'elapsed', 'get').mockReturnValue(run.limit / 2);
     const chunks: Chunk[] = [];
     const phases: string[] = [];
     await run.perform({
@@ -250,10 +253,9 @@ test('a reduced failure is replayed in its own test, although the fastest run ha
   const { workload } = tally.specs.get(otherTest)!;
   const run = store.keepSpec({ ...tally.specs.get(otherTest)!, seed: 99 });
   const reductions = new Map([['', { run, original: { testId: otherTest } }]]);
-  const findings = { all: [{ ...finding, smallest: run }], reductions };
-  const failures = new EarlierFailures(store, { findings, specs: tally.specs } as never, []);
-  const replay = await failures.replayOf(failures.learned([])[0]!);
-  expect(replay.chunk).toMatchObject({ testId: otherTest, spec: { workload, seed: 99 } });
+  const context = { store, tally: { findings: { reductions }, specs: tally.specs } } as never;
+  const replay = await regressionOf(earlierFailureOf({ ...finding, smallest: run }, context)!, context);
+  expect(replay).toMatchObject({ testId: otherTest, spec: { workload, seed: 99 } });
 });
 
 test('a failure is replayed with the current values of the variables that the module reads', async () => {
@@ -270,39 +272,28 @@ test('a failure is replayed with the current values of the variables that the mo
   expect([second.exitCode, second.specs[0]!.variables]).toEqual([1, { BUILD_ID: '102' }]);
 });
 
-test('a failure whose replay passes gets follow-ups, with its size and kinds of faults but other timings', async () => {
-  const { night, store } = seriesIn('follow');
-  let failed: TestSpec | undefined;
-  let n = 0;
-  await night({
-    runs: 40,
-    fails(spec) {
-      if (failed !== undefined || ++n < 20 || spec.nemeses[0]?.name !== 'churn') return undefined;
-      failed = spec;
-      return 'lost';
-    },
+test('a failure whose replay passes stays until the search of regress has ended, which may take several campaigns', async () => {
+  const { night } = seriesIn('search');
+  const first = await night({ runs: 1, fails: () => 'lost' });
+  const { id } = first.findings.findings[0]!;
+  const short = await night({ runs: 1, isLate: true });
+  expect([short.exitCode, short.tested]).toEqual([
+    0,
+    expect.arrayContaining([expect.stringMatching(`may be fixed: ${id} \\(not in 1 of \\d+ runs`)]),
+  ]);
+  const third = await night({ runs: 1 });
+  expect(third.specs.map(({ seed }) => seed)).toContain(`${first.specs[0]!.seed}-draw2`);
+  expect(third.tested.join()).toContain(`no longer occur: ${id} (not in`);
+});
+
+test('a failure that has only moved to another seed is found by that search', async () => {
+  const { night } = seriesIn('shifted');
+  const { id } = (await night({ runs: 1, fails: () => 'lost' })).findings.findings[0]!;
+  const { exitCode, findings } = await night({
+    runs: 1,
+    fails: ({ seed }) => (String(seed).endsWith('draw3') ? 'lost' : undefined),
   });
-  // Another bug fails every later run of that scenario.
-  const fails = ({ seed, nemeses }: TestSpec) =>
-    seed !== failed!.seed && nemeses[0]?.name === 'churn' ? 'duplicated' : undefined;
-  const { run, specs, name } = await night({ runs: 400, fails });
-  const lines = readFileSync(join(store.folder, 'campaigns', name, 'runs.jsonl'), 'utf8')
-    .trim()
-    .split('\n');
-  // The first spec is the replay, which has no line.
-  const followUps = specs.slice(1).filter((_, i) => lines[i]!.includes('"isFollowUp":true'));
-  const shapeOf = ({ nodes, nemeses, schedule }: TestSpec) => [
-    nodes,
-    schedule,
-    nemeses[0]!.name,
-    nemeses[0]!.parameters.kinds,
-  ];
-  expect(followUps).toHaveLength(6);
-  expect(run.tally.draws.followUps).toBe(followUps.length);
-  for (const spec of followUps) {
-    expect(shapeOf(spec)).toEqual(shapeOf(failed!));
-    expect(spec.nemeses).not.toEqual(failed!.nemeses);
-  }
+  expect([exitCode, findings.findings[0]!.id]).toEqual([1, id]);
 });
 
 test('the rarest errors are leads, each with a stored spec, and the campaign still passes', async () => {
@@ -368,7 +359,7 @@ test('accepting a costly run lifts the limit, so that no run passes unchecked', 
   expect(await isLimited([findings.findings[0]!.id])).toEqual([false, false]);
 });
 
-test('the directory holds no secret, and a damaged file is an error that names it', async () => {
+test('the directory holds no secret, and a damaged file fails only one campaign', async () => {
   const { night, store } = seriesIn('secret');
   const flags = { param: ['password=hunter2-Xq9'] };
   await night({ runs: 3, flags, fails: () => 'lost' });
@@ -377,5 +368,13 @@ test('the directory holds no secret, and a damaged file is an error that names i
   expect(readFileSync(file, 'utf8')).toContain('<secret:');
   expect(readFileSync(file, 'utf8')).not.toContain('hunter2');
   writeFileSync(file, '{"campaigns": 1');
-  await expect(night({ runs: 1, flags })).rejects.toThrow(`${file}: the file is damaged; delete it`);
+  await expect(night({ runs: 1, flags })).rejects.toThrow(`${file}: the file is damaged`);
+  expect((await night({ runs: 1, flags })).exitCode).toBe(0);
+});
+
+test('an error while a run is drawn ends the campaign with its message', async () => {
+  const { night, store } = seriesIn('draw');
+  mkdirSync(join(store.folder, 'learned/sites'), { recursive: true });
+  writeFileSync(join(store.folder, 'learned/sites/draw.mjs.json'), '{"formatVersion":1,"');
+  await expect(night({ runs: 100 })).rejects.toThrow('draw.mjs.json: the file is damaged');
 });

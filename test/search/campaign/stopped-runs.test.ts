@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import type { Chunk, RunReport } from '../../../src/search/campaign/chunk.ts';
 import { StoppedRuns } from '../../../src/search/campaign/stopped-runs.ts';
+import type { Chunk, RunReport } from '../../../src/search/executor/chunk.ts';
 
 test('a stopped run is listed, and is a failure if it has stalled for longer than runs of its test take', () => {
   const stopped = new StoppedRuns();

@@ -9,13 +9,13 @@ import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
 import { endless, seedCount, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { withStrictMode } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
-import type { KnownFinding } from '../../../src/findings/entry.ts';
+import type { Entry } from '../../../src/findings/entry.ts';
 import type { RunSummary } from '../../../src/findings/run-summary.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
-import type { Chunk } from '../../../src/search/campaign/chunk.ts';
 import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { CampaignRun } from '../../../src/search/campaign/run-campaign.ts';
 import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.ts';
+import type { Chunk } from '../../../src/search/executor/chunk.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { fakeExecutor, hitsOf, report } from './fake-executor.ts';
@@ -59,7 +59,7 @@ interface Options {
   readonly threads?: number;
   readonly seeds?: ReturnType<typeof endless>;
   readonly strict?: boolean;
-  readonly known?: readonly KnownFinding[];
+  readonly known?: readonly Entry[];
   /** The behaviours of the nth run. */
   readonly behaviours?: (n: number) => number[];
   /** Changes the result of a run. */

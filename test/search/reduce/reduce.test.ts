@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
-import { causesOf } from '../../../src/findings/cause.ts';
+import { causesOf } from '../../../src/findings/causes-of.ts';
 import { classId } from '../../../src/findings/finding-id.ts';
-import { KnownCauses } from '../../../src/findings/known.ts';
+import { KnownBugs } from '../../../src/findings/known.ts';
 import { registry } from '../../../src/run/registry.ts';
-import type { WholeRun } from '../../../src/search/campaign/chunk.ts';
+import type { WholeRun } from '../../../src/search/executor/chunk.ts';
 import { reduce } from '../../../src/search/reduce/reduce.ts';
 import { historyOf } from '../../../src/search/shrink/trial-runs.ts';
 
@@ -23,17 +23,25 @@ type Name = keyof typeof FAULTS;
 /** A trial as a simulated bug sees it. Attempt 0 is the original run's schedule. */
 interface Trial {
   has(...names: Name[]): boolean;
+  /** Whether a power loss takes this file. */
+  loses(file: string): boolean;
   readonly attempt: number;
   readonly settings: string;
 }
 
+const FILES = ['wal', 'index', 'messages.log'];
+
+const isSpared = ({ script }: TestSpec, file: string) =>
+  script!.faults.some((fault) => 'spares' in fault && fault.spares!.split(' ').includes(file));
+
 /** A run in which the faults of this spec precede a lost write. */
 function failingRun(spec: TestSpec, lost = 1): WholeRun {
+  const files = FILES.filter((file) => !isSpared(spec, file)).map((file) => ({ file }));
   const history = spec
     .script!.faults.flatMap(({ at, kind, ...value }) =>
       ['invoke', 'info'].map(
         (type) =>
-          `${JSON.stringify({ time: at, process: 'nemesis', type, f: kind, value: type === 'info' ? { ...value, lost: [{ file: 'wal' }] } : value })}\n`,
+          `${JSON.stringify({ time: at, process: 'nemesis', type, f: kind, value: type === 'info' ? { ...value, lost: files } : value })}\n`,
       ),
     )
     .join('');
@@ -45,8 +53,16 @@ function failingRun(spec: TestSpec, lost = 1): WholeRun {
 
 function reduced(
   names: Name[],
-  fails: (trial: Trial) => boolean | number,
-  { known = [] as string[], knownSettings = [] as string[], settings = '', width = 1, test = ETCD } = {},
+  fails: (trial: Trial) => boolean | number | 'no verdict',
+  {
+    alsoKnown = [] as string[],
+    knownFiles = undefined as string[] | undefined,
+    known = [] as string[],
+    knownSettings = [] as string[],
+    settings = '',
+    width = 1,
+    test = ETCD,
+  } = {},
 ) {
   const faults = names.map((name, i) => ({ at: i + 1, ...FAULTS[name] }));
   const whole = failingRun({
@@ -60,19 +76,27 @@ function reduced(
     const { faults: present, steady } = resolveSpec(spec, registry).spec.script!;
     const trial: Trial = {
       has: (...wanted) => wanted.some((name) => present.some(({ kind }) => kind === FAULTS[name].kind)),
+      loses: (file) => trial.has('power') && !isSpared(spec, file),
       attempt: steady ? Number(String(spec.seed).split('/')[1] ?? 0) + 1 : 0,
       settings: String(spec.systemParameters.settings ?? ''),
     };
-    const count = Number(fails(trial));
-    return count > 0 ? failingRun(spec, count) : undefined;
+    const end = fails(trial);
+    if (end === 'no verdict') return end;
+    return Number(end) > 0 ? failingRun(spec, Number(end)) : 'passed';
   };
   const entries = known.map((needs) => ({
-    id: classId('etcd', 'lost data', needs, knownSettings),
+    id: classId('etcd', 'lost data', needs, knownSettings, knownFiles),
     needs,
+    files: knownFiles,
     settings: knownSettings,
   }));
+  const others = alsoKnown.map((needs) => ({ id: classId('etcd', 'lost data', needs), needs }));
   const runner = { width, perform, isOver: () => false, onOtherCauses() {} };
-  return reduce({ test, cause: cause!, whole }, new KnownCauses(entries, new Map()), runner);
+  return reduce(
+    { test, cause: cause!, whole },
+    new KnownBugs([...entries, ...others], new Map()).of(cause!),
+    runner,
+  );
 }
 
 const ALL: Name[] = ['cut', 'slow', 'kill', 'power', 'eio'];
@@ -183,4 +207,35 @@ test('a documented weakness does not hide a failure that persists without its fa
   expect((await reduced(['cut', 'power'], ({ has }) => has('power'), options)).cause).toBeUndefined();
   const other = await reduced(['cut', 'power'], ({ has }) => has('cut'), options);
   expect([other.needs, other.cause!.documented]).toEqual(['delay', undefined]);
+});
+
+test.each<[string, string[], (trial: Trial) => boolean]>([
+  ['one file', ['index'], ({ loses }) => loses('index')],
+  ['two files', ['index', 'wal'], ({ loses }) => loses('index') && loses('wal')],
+  ['no file', [], ({ has }) => has('power')],
+])('a failure that needs the loss of %s lists %j, which are part of its ID', async (_, files, bug) => {
+  const id = classId('etcd', 'lost data', 'power loss', [], files);
+  expect(await reduced(['power'], bug)).toMatchObject({ files, cause: { id } });
+});
+
+test.each<[string[], string[] | undefined, (trial: Trial) => boolean]>([
+  [['power loss'], undefined, ({ loses }) => loses('wal')],
+  [['power loss'], ['index'], ({ loses }) => loses('index')],
+  [['power loss'], ['index'], ({ loses }) => loses('wal') || loses('index')],
+  [['power loss', 'crash'], ['index'], ({ loses }) => loses('index')],
+])('with the loss of wal known for %j, the new files are %j', async (known, files, bug) => {
+  const result = await reduced(['power'], bug, {
+    known: known.slice(0, 1),
+    knownFiles: ['wal'],
+    alsoKnown: known.slice(1),
+  });
+  expect(result.files).toEqual(files);
+});
+
+test.each<[true | undefined, (trial: Trial) => boolean | 'no verdict']>([
+  [true, () => 'no verdict'],
+  [undefined, ({ attempt }) => (attempt === 0 ? 'no verdict' : false)],
+])('isUndecided is %s unless some replay has a verdict', async (isUndecided, bug) => {
+  const result = await reduced(['cut'], bug, { known: ['delay'] });
+  expect([result.cause, result.isUndecided]).toEqual([undefined, isUndecided]);
 });

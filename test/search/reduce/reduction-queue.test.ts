@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
-import { causesOf } from '../../../src/findings/cause.ts';
+import { causesOf } from '../../../src/findings/causes-of.ts';
 import { classId } from '../../../src/findings/finding-id.ts';
 import { Findings } from '../../../src/findings/findings.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registry } from '../../../src/run/registry.ts';
-import type { Chunk } from '../../../src/search/campaign/chunk.ts';
-import { localExecutor } from '../../../src/search/campaign/local-executor.ts';
+import type { Chunk } from '../../../src/search/executor/chunk.ts';
+import { localExecutor } from '../../../src/search/executor/local-executor.ts';
 import { performReduction } from '../../../src/search/reduce/perform-reduction.ts';
 import { ReductionQueue } from '../../../src/search/reduce/reduction-queue.ts';
 import { historyOf } from '../../../src/search/shrink/trial-runs.ts';
@@ -48,7 +48,7 @@ function queueOf(findings: Findings, elapsed = 5 * MINUTE) {
 
 function offer(queue: ReductionQueue, symptom: string, kind: string, faults: string[] = [], events = 1) {
   const causes = [{ id: `${kind} ${faults}`, subject: 'raft', symptom, kind, summary: kind, faults }];
-  queue.offer({ testId: 'c', run: kind, events, causes } as never, { resolved } as never);
+  queue.offer({ testId: 'c', run: kind, events, causes } as never, resolved);
 }
 
 const takeAll = (
@@ -74,7 +74,7 @@ test('a run that is withdrawn stays only if a known finding may explain it', () 
     const queue = queueOf(findings);
     const cause = { id: 'a', subject: 'raft', symptom: 'lost data', kind: 'lost', faults: ['kill'] };
     const line = { testId: 'c', run: 'a', events: 1, causes: [cause] } as never;
-    queue.offer(line, { resolved } as never);
+    queue.offer(line, resolved);
     queue.withdraw(line);
     return takeAll(queue);
   };
@@ -126,7 +126,7 @@ test('a reduction that runs out of time keeps its smallest run, and does not cla
       const failing = { ...line, causes, run: store.keep(whole!.outcome, whole!.history, {}) };
       findings.add(failing, resolved.spec, causes);
       const queue = queueOf(findings);
-      queue.offer(failing, { resolved } as never, whole);
+      queue.offer(failing, resolved, whole);
       const perform = async (chunk: Chunk) =>
         (await executor.perform(chunk)).map((report) => ({ ...report, took }));
       const reduction = (await performReduction(queue.take('between runs', 1)!, {

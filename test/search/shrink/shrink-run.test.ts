@@ -4,7 +4,7 @@ import { formatSpec } from '../../../src/core/spec/file/format.ts';
 import { readYaml } from '../../../src/core/spec/file/yaml-file.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { specSchema } from '../../../src/core/spec/schema.ts';
-import { firstFailureOf } from '../../../src/findings/compare.ts';
+import { firstFailureOf } from '../../../src/findings/failure.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { scriptOf } from '../../../src/run/perform/script-of.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';

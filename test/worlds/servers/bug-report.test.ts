@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { crashes } from '../../../checkers/any-run/crashes.ts';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
 import { historyOf } from '../../../histories/builder.ts';
-import { formerKeysOf, symptomKeyOf } from '../../../src/findings/symptom.ts';
+import { formerKeysOf } from '../../../src/findings/former/ids.ts';
+import { symptomKeyOf } from '../../../src/findings/symptom.ts';
 import { exitEvent, unexpectedExit } from '../../../src/worlds/servers/unexpected-exit.ts';
 
 const frames = (...names: string[]) =>

@@ -11,8 +11,8 @@ import {
 } from '../../../debug/confirm/script/plain-script.ts';
 import { runScript, type ScriptRuns } from '../../../debug/confirm/script/run-script.ts';
 import { throwUnscriptable } from '../../../debug/confirm/script/unscriptable.ts';
-import { firstFailureOf } from '../../../findings/compare.ts';
 import { EXIT } from '../../../findings/exit-codes.ts';
+import { firstFailureOf } from '../../../findings/failure.ts';
 import { wrap } from '../../../report/layout.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';

@@ -19,7 +19,7 @@ import {
 } from '../../reports/confirmation.ts';
 import { blindSpotList, formatManyRuns } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
-import { worstExitCode } from '../../reports/run-results.ts';
+import { exitCodeOfRuns } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { progressOf, withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -126,7 +126,7 @@ export async function confirmFix(
     warning === undefined ? '' : wrap(paint.yellow(`! ${warning}`), width),
   ];
   const text = parts.filter((part) => part !== '').join('\n\n');
-  return { confirmation, results, text, code: interrupted ? EXIT.interrupted : worstExitCode(results) };
+  return { confirmation, results, text, code: interrupted ? EXIT.interrupted : exitCodeOfRuns(results) };
 }
 
 function markOf({ failed, open }: Confirmation, isStopped: boolean, { paint }: Terminal): string {

@@ -8,7 +8,7 @@ import { Driver } from '../../../search/driver.ts';
 import { recheck } from '../../../search/regress/recheck.ts';
 import type { Store } from '../../../store/store.ts';
 import { poolOf } from '../../flags/threads.ts';
-import { worstExitCode } from '../../reports/run-results.ts';
+import { exitCodeOfRuns } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { replayOf } from './replay-of.ts';
@@ -44,7 +44,7 @@ export async function findMovedFailure(
   if (searched.interrupted || result?.state === 'stopped')
     return unknown('the search for the saved failure was stopped', EXIT.interrupted);
   if (result === undefined) return doubt === undefined ? undefined : unknown(doubt, EXIT.unknown);
-  const code = worstExitCode([result]);
+  const code = exitCodeOfRuns([result]);
   if (result.state === 'crashed') return unknown(result.error, code);
   const replay = result.run && replayOf(result, resolved, store, terminal);
   const parts = [

@@ -8,6 +8,7 @@ import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { EXIT, exitCode } from '../../../findings/exit-codes.ts';
+import { symptomFieldsOf } from '../../../findings/saved-bug.ts';
 import { formatRunVerdicts } from '../../../report/judged-run.ts';
 import { table } from '../../../report/layout.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
@@ -23,7 +24,6 @@ import { positionsIn } from '../../../run/stored-runs/positions.ts';
 import { keepShrunk } from '../../../run/stored-runs/shrunk-spec.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { storedRecipeOf } from '../../../search/regress/past-failure-of.ts';
-import { errorsOf } from '../../../search/regress/same-bug.ts';
 import { recipeTestOf } from '../../../search/regress/variants.ts';
 import { shrinkFunctionTest } from '../../../search/shrink/shrink-function-test.ts';
 import { type ConfirmedRun, shrinkRun } from '../../../search/shrink/shrink-run.ts';
@@ -84,7 +84,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const { outcome, history } = search.confirmed ?? (await runJudgedInThread(shrunk, { snapshots }));
   const past = {
     anomalies: anomalyKinds(outcome),
-    errors: errorsOf(outcome),
+    ...symptomFieldsOf(outcome),
     recipe: recipeFor(spec, original),
     ...positionsIn(history, spec),
   };

@@ -18,13 +18,13 @@ import { failuresOf, REPLAY_OVERTIME, writeFailurePages } from '../../reports/fa
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import {
   endOfStopped,
+  exitCodeOfRuns,
   noteRates,
   noteRejections,
   printJson,
   throwIfOnlyUsageErrors,
   warnOfLostRecords,
   warnOfMissingLogs,
-  worstExitCode,
 } from '../../reports/run-results.ts';
 import { writeSearchPage } from '../../reports/search-page.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
@@ -147,7 +147,7 @@ export async function runTests(
   onResults?.(results);
   if (driver.isCutShort && !interrupted) terminal.err(`the budget of ${flags.budget} has ended`);
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
-  const compared = (await ci?.add(finished, store)) ?? finished;
+  const compared = (await ci?.add(finished, store, interrupted, terminal)) ?? finished;
   reporter?.onEnd(compared, store);
   if (flags.report) {
     // New findings get their pages first.
@@ -183,7 +183,7 @@ export async function runTests(
   if (flags.json)
     for (const test of finished) printJson(withFurther(test.results), test.descriptions, terminal);
   const code =
-    ci?.finish(finished, interrupted, terminal) ?? (interrupted ? EXIT.interrupted : worstExitCode(results));
+    (await ci?.finish(finished, terminal)) ?? (interrupted ? EXIT.interrupted : exitCodeOfRuns(results));
   const untested = code === EXIT.valid ? finished.filter(isUntested) : [];
   for (const { resolved } of untested)
     terminal.err(terminal.paintErr.yellow(`? unknown: ${inQuotes(resolved.spec.workload)} was not tested`));

@@ -1,8 +1,9 @@
 import { Chalk } from 'chalk';
+import { pathFrom } from '../../../core/runtime/path-from.ts';
 import { BlindSpots, evidenceOf } from '../../../core/spec/blind-spots.ts';
 import { counted } from '../../../core/text/counts.ts';
-import { pathFrom } from '../../../findings/entry.ts';
 import type { Finding } from '../../../findings/finding.ts';
+import { isCertain } from '../../../findings/gate.ts';
 import { remarkLines } from '../../../report/blind-spots.ts';
 import { sourcePlacesOf } from '../../../report/formats/source-places.ts';
 import type { Suite, SuiteCase } from '../../../report/formats/suite-case.ts';
@@ -10,7 +11,6 @@ import { formatRunVerdicts, pointers } from '../../../report/judged-run.ts';
 import { blindSpotFields } from '../../../report/record/judged.ts';
 import { type JudgedRun, type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
-import { isCertain } from '../../reports/finding-list.ts';
 import type { RunDescriptions } from '../../reports/many-runs.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import type { TestFindings } from './test-findings.ts';

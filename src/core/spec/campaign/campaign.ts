@@ -66,33 +66,6 @@ export interface Guidance {
   readonly bootOf?: ((boot: string) => number) | undefined;
   /** The ingredients to leave out of runs on one node, and of runs on clusters. */
   readonly avoided: Readonly<Record<'single' | 'cluster', Avoided>>;
-  /** A draw of the same scenario and variant may be a follow-up of one of these failures. */
-  readonly formerFailures?: readonly FormerFailure[] | undefined;
-}
-
-/** The inputs from which a run got its size, its settings and its faults. Plain JSON data. */
-export interface DrawInputs {
-  /** A hash of the test's variant. */
-  readonly variant: string;
-  readonly workload: string;
-  readonly seed: Seed;
-  readonly attempt: number;
-  /** The number of earlier runs with its scenario. */
-  readonly turn: number;
-  /** Whether it was among the first runs of its scenario in its campaign. */
-  readonly isFirstTry: boolean;
-  /** The `Guidance.pendingFaults`, if the run was part of the survey. */
-  readonly pending?: readonly string[] | undefined;
-  /** The boot seed and the result of `Guidance.bootOf`, if the run shared a boot. */
-  readonly boot?: { readonly seed: string; readonly number: number } | undefined;
-}
-
-/** The draw of a failure of an earlier campaign whose replay has passed. */
-export interface FormerFailure {
-  readonly scenario: string;
-  readonly inputs: DrawInputs;
-  /** The number of its follow-ups so far. */
-  readonly followUps: number;
 }
 
 /** Ingredients to leave out, each with the ID of a failure's cause that needs it. */
@@ -110,10 +83,6 @@ export interface RunParts {
   readonly boot?: string | undefined;
   /** The entries of `Guidance.avoided` that the run has left out. */
   readonly avoided?: Readonly<Record<string, string>> | undefined;
-  /** Releases up to 0.9.0 stored none. */
-  readonly inputs?: DrawInputs | undefined;
-  /** Set if the run is a follow-up of a `FormerFailure`, whose `inputs` it has. */
-  readonly isFollowUp?: true | undefined;
 }
 
 export type DrawnTest = ResolvedSpec & {

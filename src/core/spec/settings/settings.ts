@@ -266,6 +266,7 @@ export const SETTINGS = {
         recipe: recipe.optional(),
         script: settings({ failed: z.int().min(0), runs: z.int().min(1), cost: time }).optional(),
         errors: z.array(z.string()).readonly().optional(),
+        symptoms: z.array(z.string()).readonly().optional(),
         source: z.string().optional(),
         crashPoint: settings({ host: z.string(), action: z.string() }).optional(),
         missedSites: z.array(z.string()).readonly().optional(),

@@ -4,7 +4,7 @@ import type { History } from '../../../../histories/history.ts';
 import { CAUSED } from '../../../core/errors/thrown.ts';
 import { timeOf } from '../../../core/function-test/tools/time.ts';
 import type { FunctionTest } from '../../../core/spec/resolve-function-test.ts';
-import { type Failure, isError } from '../../../findings/compare.ts';
+import { type Failure, isError } from '../../../findings/failure.ts';
 import type { UnjudgedRun } from '../../../run/judging/judge.ts';
 import { faultsText } from './faults-text.ts';
 import { importLines, indented, type ModuleText, readModule, usedStatements, uses } from './module-text.ts';

@@ -17,8 +17,8 @@ export class DrawTally {
   /** The number of runs with each scenario, in this campaign and in earlier campaigns. */
   readonly scenarioRuns = new Map<string, number>();
   readonly earlierScenarioRuns: Readonly<Record<string, number>>;
-  /** The number of runs that have followed a rare run. */
-  followUps = 0;
+  /** The seed after the highest seed so far. */
+  nextSeed = 1;
   /** The number of runs with each `RunParts.boot`. */
   readonly bootRuns = new Map<string, number>();
   /** The time of all runs and of each group, in ms. `repeats` is the time of the failing runs that showed nothing new. */
@@ -55,11 +55,11 @@ export class DrawTally {
     };
   }
 
-  add({ parts, struck, took = 0, isRepeat }: RunSummary): void {
+  add({ seed, parts, struck, took = 0, isRepeat }: RunSummary): void {
     if (parts === undefined) return;
     if (parts.boot !== undefined) this.bootRuns.set(parts.boot, (this.bootRuns.get(parts.boot) ?? 0) + 1);
     this.scenarioRuns.set(parts.scenario, (this.scenarioRuns.get(parts.scenario) ?? 0) + 1);
-    if (parts.isFollowUp) this.followUps++;
+    if (typeof seed === 'number') this.nextSeed = Math.max(this.nextSeed, seed + 1);
     this.time.runs += took;
     this.time[parts.group] += took;
     if (isRepeat) this.time.repeats += took;

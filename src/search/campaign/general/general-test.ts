@@ -3,10 +3,10 @@ import type { CampaignTest, DrawnTest, Guidance, Share } from '../../../core/spe
 import { MINUTE, SECOND } from '../../../core/world/nanos.ts';
 import { randomOf, type Seed } from '../../../core/world/random.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
+import { drawRun, type Source } from './draw-run.ts';
 import type { FaultSetting } from './fault-setting.ts';
 import { FAULT_TYPES, type Faults } from './fault-types.ts';
 import { typeOf } from './ingredients.ts';
-import { drawRun, type Source } from './plan.ts';
 import { ALL_FAULTS, nemesesOf, onEachRole, pairsOf } from './planned-faults.ts';
 import { FAILOVERS, SCENARIOS, type Scenario, shareOf } from './scenarios.ts';
 import { isWeaklyConsistent, type Subject, showsLosses } from './subject.ts';

@@ -1,7 +1,7 @@
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { SeenError } from '../../../run/judging/behaviours.ts';
+import type { RunReport } from '../../executor/chunk.ts';
 import type { Lead } from '../campaign-state.ts';
-import type { RunReport } from '../chunk.ts';
 import type { Novelty } from './novelty.ts';
 
 /** The most leads from servers, and from clients. */

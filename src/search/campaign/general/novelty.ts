@@ -1,7 +1,7 @@
 import { mix, nameHash } from '../../../core/coverage/feature-hash.ts';
 import { isOfRecovery } from '../../../core/world/recovery-steps.ts';
 import type { RunSummary } from '../../../findings/run-summary.ts';
-import type { RunReport } from '../chunk.ts';
+import type { RunReport } from '../../executor/chunk.ts';
 import type { Learned } from '../learned/learned.ts';
 
 /** Beyond this number, every unknown behaviour counts as new. */

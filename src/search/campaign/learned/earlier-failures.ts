@@ -1,154 +1,231 @@
-import { join } from 'node:path';
-import { UsageError } from '../../../core/errors/usage-error.ts';
-import { parseSpec } from '../../../core/spec/file/read-spec.ts';
-import { resolveSpec } from '../../../core/spec/resolve.ts';
+import type { FailureRate } from '../../../core/spec/past-failure.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import { type Cause, systemOf } from '../../../findings/cause.ts';
-import type { Finding, Reduction } from '../../../findings/finding.ts';
+import { isCovered } from '../../../findings/compare.ts';
 import { findingId } from '../../../findings/finding-id.ts';
-import type { Findings } from '../../../findings/findings.ts';
 import type { RunSummary } from '../../../findings/run-summary.ts';
-import { broadKey } from '../../../findings/symptom.ts';
-import { registryWith } from '../../../run/user-files/registry-with.ts';
-import { textIn } from '../../../store/plain-file.ts';
-import { SPEC_FILE } from '../../../store/run-folder.ts';
-import type { Store } from '../../../store/store.ts';
-import { buildId } from '../build.ts';
-import type { Chunk, RunReport } from '../chunk.ts';
-import { crashLine } from '../run-report.ts';
-import type { Tally } from '../tally.ts';
-import { type Learned, testKeyOf } from './learned.ts';
+import { systemOf } from '../../../findings/subject.ts';
+import type { Chunk, Executor, RunReport } from '../../executor/chunk.ts';
+import { crashLine } from '../../executor/run-report.ts';
+import { confidenceAfter } from '../../regress/confidence.ts';
+import { isVacuous } from '../../regress/same-bug.ts';
+import { searchFor } from '../../regress/search-plan.ts';
+import { drawsOf, recipeTestOf } from '../../regress/variants.ts';
+import type { CampaignResults } from '../campaign-results.ts';
+import type { SearchProgress } from '../campaign-state.ts';
+import { threadsOf } from '../plan.ts';
+import {
+  type EarlierFailure,
+  earlierFailureOf,
+  type Regression,
+  reductionFor,
+  regressionOf,
+} from './earlier-failure.ts';
 
-export type EarlierFailure = Learned['failures'][number];
+/** The share of the time limit for searches. Once a campaign has a new violation, replays too begin only within it. */
+const SEARCH_SHARE = 0.25;
 
-export interface Replay {
-  readonly chunk: Chunk;
-  /** Set if the system no longer permits the run: the reason. */
-  readonly rejection?: string | undefined;
-}
+/** The rate of a violation is measured in this share of the runs' time, until it has this many failures or runs. */
+const MEASURE = { share: 0.05, failed: 4, runs: 20 };
 
 /**
- * The violations of earlier campaigns, which a campaign replays before its own runs. Its seeds are new, so it could otherwise miss a
- * rare bug that nobody has fixed, and pass. A violation is passed on until its replay passes, or the user accepts it.
+ * The violations of a series. A campaign has new seeds, so it could miss a rare bug that nobody has fixed, and pass. It therefore replays
+ * each violation first. If the replay passes, it searches for the bug as `momus regress` does, over as many campaigns as that takes.
  */
 export class EarlierFailures {
-  /** The IDs of the failures whose replays no longer show them. */
-  readonly passed: string[] = [];
-  private readonly store: Store;
-  private readonly findings: Findings;
-  private readonly specs: Tally['specs'];
-  private readonly all: readonly EarlierFailure[];
+  /** The IDs of the failures that are gone. */
+  readonly gone: string[] = [];
+  readonly searches: Record<string, SearchProgress> = {};
+  /** The number of active replays. */
+  replaying = 0;
+  private readonly results: CampaignResults;
+  /** With their latest rates and searches, by ID. */
+  private readonly failures: Map<string, EarlierFailure>;
   private readonly waiting: EarlierFailure[];
-  /** The IDs of the failures whose replays have had a verdict. */
+  /** The IDs of the failures that are gone or accepted, or that a finding has replaced. */
   private readonly settled = new Set<string>();
+  private readonly measuring = { isActive: false, took: 0, done: new Set<string>() };
 
-  constructor(store: Store, { findings, specs }: Tally, failures: readonly EarlierFailure[]) {
-    this.store = store;
-    this.findings = findings;
-    this.specs = specs;
-    this.all = failures;
+  constructor(results: CampaignResults, failures: readonly EarlierFailure[]) {
+    this.results = results;
+    this.failures = new Map(failures.map((failure) => [failure.id, failure]));
     this.waiting = [...failures];
   }
 
-  /** Removes the next failure that needs a replay. A failure that has already shown again needs none. */
-  take(): EarlierFailure | undefined {
-    const { findings, waiting } = this;
+  /** Starts the next replay or measurement, if one is due. */
+  start(executor: Executor): Promise<void> | undefined {
+    const { waiting, measuring, results } = this;
+    const { findings } = results.tally;
+    // A failure that has already shown again needs no replay.
     while (waiting[0] && findings.of(waiting[0].id)) waiting.shift();
-    return waiting.shift();
-  }
-
-  /** The replay of a failure, with the current module, assumptions and variables. */
-  async replayOf({ spec: text, test }: EarlierFailure): Promise<Replay> {
-    const { data } = parseSpec(text, join(this.store.folderOf('earlier'), SPEC_FILE));
-    const tests = [...this.specs];
-    // The user may have edited the variant or removed the workload. The stored spec has both.
-    const own =
-      tests.find(([, spec]) => testKeyOf(spec) === test) ??
-      tests.find(([, { workload }]) => workload === data.workload);
-    const [testId, current] = own ?? tests[0]!;
-    const { system, model, variables } = current;
-    const workload = own ? current.workload : data.workload;
-    const input = { ...data, system, workload, model, variables, seed: data.seed ?? 0 };
-    const chunkOf = (spec: TestSpec): Chunk => {
-      return { testId, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
-    };
-    try {
-      return { chunk: chunkOf(resolveSpec(input, await registryWith(input)).spec) };
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      return {
-        chunk: chunkOf({ ...current, ...input } as TestSpec),
-        rejection: error.message.split('\n')[0],
-      };
-    }
-  }
-
-  /**
-   * The report of a replay that has shown neither the failure nor its absence. Its finding has an ID of its own, so that no other
-   * accepted finding hides it. Undefined if the user has accepted the failure meanwhile.
-   */
-  undecided(failure: EarlierFailure, chunk: Chunk, reason: string): RunReport | undefined {
-    if (this.findings.known.entry(failure.id)) return void this.settled.add(failure.id);
-    const kind = `unknown: ${failure.id} may not be fixed`;
-    const symptom = `unknown replay of ${failure.id}`;
-    const cause = { id: undecidedIdOf(failure), subject: systemOf(chunk.spec), symptom, kind };
-    const summary = `an earlier campaign found ${failure.summary}, and now ${reason}`;
-    const causes = [{ ...cause, summary, faults: [] }];
-    return { line: { ...crashLine(chunk, chunk.spec.seed, kind), valid: 'unknown', causes }, took: 0 };
-  }
-
-  /** Whether a replay with these causes shows the failure again. A finding that was not reduced may return under another ID. */
-  recursIn({ id, symptom }: EarlierFailure, causes: readonly Cause[]): boolean {
-    const hasSymptom = causes.some((cause) => broadKey(cause.symptom) === broadKey(symptom));
-    return hasSymptom || this.findings.of(id) !== undefined;
-  }
-
-  /** Notes that a replay has shown the failure, or its absence. */
-  settle({ id }: EarlierFailure, hasRecurred: boolean): void {
-    this.settled.add(id);
-    if (!hasRecurred) this.passed.push(id);
+    const violations = findings.all.filter(({ valid, status }) => valid === false && status === 'new');
+    const isLate = this.isLate && violations.length > 0;
+    if (waiting.length > 0 && !isLate)
+      return this.replaying < threadsOf(executor) ? this.replay(waiting.shift()!, executor) : undefined;
+    if (
+      measuring.isActive ||
+      !results.isRunning ||
+      measuring.took >= MEASURE.share * results.scheduler.runTime
+    )
+      return undefined;
+    const finding = violations.find(({ id, isReduced }) => isReduced && !measuring.done.has(id));
+    if (finding === undefined) return undefined;
+    measuring.isActive = true;
+    const failure = this.failures.get(finding.id) ?? earlierFailureOf(finding, results);
+    return this.measure(failure, executor).then((needsMore) => {
+      measuring.isActive = false;
+      if (!needsMore) measuring.done.add(finding.id);
+    });
   }
 
   /** The failures to pass on: those of this campaign, and those among `stored` that it has not settled. */
   learned(stored: readonly EarlierFailure[]): EarlierFailure[] {
-    const { findings, settled } = this;
+    const { failures, results, settled } = this;
+    const { findings } = results.tally;
     const own = findings.all
       .filter(({ valid, status }) => valid === false && status === 'new')
-      .flatMap((finding) => this.failureOf(finding) ?? []);
+      .flatMap((finding) => earlierFailureOf(finding, results) ?? [])
+      .map((failure) => {
+        // A rate belongs to its recipe.
+        const { recipe = failure.recipe, rate } = failures.get(failure.id) ?? {};
+        return { ...failure, recipe, rate };
+      });
     const open = stored.filter(
-      (one) => !settled.has(one.id) && !findings.of(one.id) && !findings.known.entry(undecidedIdOf(one)),
+      ({ id }) => !settled.has(id) && !findings.of(id) && !findings.known.entry(undecidedId(id)),
     );
-    return [...own, ...open];
+    return [...own, ...open.map((failure) => failures.get(failure.id) ?? failure)];
   }
 
-  private failureOf({ id, symptom, kinds, needs, smallest, fastest }: Finding): EarlierFailure | undefined {
-    const spec = smallest && textIn(join(this.store.folderOf(smallest), SPEC_FILE));
-    // A native failure may depend on real threads.
-    if (!spec || fastest.native?.notReproduced !== undefined) return undefined;
-    const { scenario, inputs } = fastest.parts ?? {};
-    const origin = inputs ? { scenario: scenario!, inputs } : this.all.find((one) => one.id === id)?.origin;
-    const reduction = this.findings.reductions.values().find(({ run }) => run === smallest);
-    // The reduced run may belong to another test than the fastest run.
-    const { original = fastest, fingerprint, ...kept } = reduction ?? {};
-    const reduced = fingerprint && { build: buildId(), fingerprint, reduction: kept };
-    return {
-      id,
-      symptom,
-      summary: needs.length > 0 ? `${kinds[0]} after ${needs.join(', ')}` : kinds[0]!,
-      test: testKeyOf(this.specs.get(original.testId)!),
-      spec,
-      origin,
-      ...(reduced && { reduced }),
+  private get isLate(): boolean {
+    return this.results.elapsed > SEARCH_SHARE * this.results.limit;
+  }
+
+  private async replay(failure: EarlierFailure, executor: Executor): Promise<void> {
+    this.replaying++;
+    const regression = await regressionOf(failure, this.results);
+    const chunk = chunkOf(regression.testId, regression.spec);
+    const [report] = 'rejection' in regression ? [] : await executor.perform(chunk);
+    this.replaying--;
+    if ('rejection' in regression)
+      return this.storeUndecided(failure, chunk, `the module rejects that run: ${regression.rejection}`);
+    if (report === undefined) return;
+    const { valid, kinds, lacksFinalReads } = report.line;
+    if (valid === 'unknown') return this.storeUndecided(failure, chunk, `its replay is ${kinds?.[0]}`);
+    const line = valid === true ? undefined : this.storeReplay(failure, report, chunk);
+    if (valid === 'crashed') return;
+    const { findings } = this.results.tally;
+    // A finding that was not reduced may return under another ID.
+    if (findings.of(failure.id) || findings.known.entry(failure.id) || (line && shows(line, failure)))
+      return void this.settled.add(failure.id);
+    if (lacksFinalReads)
+      return this.storeUndecided(failure, chunk, `another failure ends its replay early: ${kinds?.[0]}`);
+    await this.search(failure, regression, report.line, executor);
+  }
+
+  /** Continues the search for a failure whose replay has passed. Each campaign makes at least one step. */
+  private async search(
+    failure: EarlierFailure,
+    { testId, resolved, past }: Extract<Regression, { past: unknown }>,
+    { events, struck }: RunSummary,
+    executor: Executor,
+  ): Promise<void> {
+    const { results } = this;
+    const { id } = failure;
+    const { steps, variants, rate, needed } = searchFor(resolved, past, {
+      events,
+      leaderChanges: struck?.leaderChanges,
+    });
+    const done = { steps: 0, runs: 0, counted: 0, ...failure.search };
+    const stepsLeft = () =>
+      steps.slice(done.steps).filter(([source]) => source === 'script' || done.counted < needed);
+    for (
+      let step = stepsLeft()[0];
+      step && !results.isStopped;
+      step = this.isLate ? undefined : stepsLeft()[0]
+    ) {
+      const chunk = chunkOf(testId, variants[step[0]]!(step[1]));
+      const [report] = await executor.perform(chunk);
+      if (report === undefined) break;
+      if (report.line.valid === false) results.storeExtraFailure(report, chunk, 'series');
+      if (results.tally.findings.of(id)) return;
+      done.steps = steps.indexOf(step) + 1;
+      done.runs++;
+      if (step[0] === 'recipe' && isConclusive(report.line)) done.counted++;
+    }
+    const left = stepsLeft().length;
+    const confidence = rate?.failed ? confidenceAfter(done.counted, rate) : undefined;
+    this.searches[id] = { runs: done.runs, planned: done.runs + left, confidence };
+    // A search without a conclusive run shows nothing, so the next campaign begins it again.
+    this.failures.set(id, { ...failure, search: left > 0 ? done : undefined });
+    if (left > 0 || done.counted === 0) return;
+    this.settled.add(id);
+    this.gone.push(id);
+  }
+
+  /** Makes one run of a violation's recipe, while its bug is there. Resolves to whether the rate needs more runs. */
+  private async measure(failure: EarlierFailure | undefined, executor: Executor): Promise<boolean> {
+    const { failed, runs } = failure?.rate ?? { failed: 0, runs: 0 };
+    if (failure === undefined || failed >= MEASURE.failed || runs >= MEASURE.runs) return false;
+    const regression = await regressionOf(failure, this.results);
+    if ('rejection' in regression || regression.past.recipe === undefined) return false;
+    const chunk = chunkOf(
+      regression.testId,
+      drawsOf(recipeTestOf(regression.resolved, regression.past), 'measure')(runs),
+    );
+    const [report] = await executor.perform({ ...chunk, skipsSnapshots: false });
+    if (report === undefined) return false;
+    this.measuring.took += report.took;
+    const line = this.results.withCauses(report);
+    const { findings } = this.results.tally;
+    if (line.causes && !findings.haveOldSymptoms(line.causes))
+      this.results.storeExtraFailure(report, chunk, 'extra');
+    const rate: FailureRate = { failed: failed + Number(shows(line, failure)), runs: runs + 1 };
+    this.failures.set(failure.id, { ...failure, rate });
+    return true;
+  }
+
+  /** If the replay was the same run as before, its reduction still holds. */
+  private storeReplay(failure: EarlierFailure, report: RunReport, chunk: Chunk): RunSummary {
+    const { results } = this;
+    const { findings } = results.tally;
+    return results.storeExtraFailure(report, chunk, 'series', (original) => {
+      const reduction = reductionFor(failure, original);
+      const cause = original.causes?.find(({ symptom }) => symptom === reduction?.cause?.symptom);
+      if (cause !== undefined && original.run !== undefined)
+        findings.record({ ...reduction, of: findings.caseOf(cause), original, run: original.run });
+      // The time is better spent on new bugs.
+      if (findings.of(failure.id)) results.reductions.withdraw(original);
+    });
+  }
+
+  /** Reports a replay that has shown neither the failure nor its absence. Its finding has an ID of its own, so that no other entry hides it. */
+  private storeUndecided({ id, summary }: EarlierFailure, chunk: Chunk, reason: string): void {
+    if (this.results.tally.findings.known.entry(id)) return void this.settled.add(id);
+    const kind = `unknown: ${id} may not be fixed`;
+    const cause = {
+      id: undecidedId(id),
+      subject: systemOf(chunk.spec),
+      symptom: `unknown replay of ${id}`,
+      kind,
+      summary: `an earlier campaign found ${summary}, and now ${reason}`,
+      faults: [],
     };
+    const line = { ...crashLine(chunk, chunk.spec.seed, kind), valid: 'unknown', causes: [cause] } as const;
+    this.results.storeExtraFailure({ line, took: 0 }, chunk, 'series');
   }
 }
 
-/** The earlier reduction of a failure, if its replay was the very same run. */
-export function reductionFor({ reduced }: EarlierFailure, replay: RunSummary): Reduction | undefined {
-  if (reduced?.build !== buildId() || reduced.fingerprint !== replay.fingerprint) return undefined;
-  return { ...(reduced.reduction as Reduction), fingerprint: reduced.fingerprint, trials: 0, took: 0 };
+function chunkOf(testId: string, spec: TestSpec): Chunk {
+  return { testId, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
 }
 
-function undecidedIdOf({ id }: EarlierFailure): string {
+function shows({ causes = [] }: RunSummary, { symptom }: EarlierFailure): boolean {
+  return causes.some((cause) => isCovered({ symptom }, { symptom: cause.symptom }));
+}
+
+function isConclusive({ valid, names = {} }: RunSummary): boolean {
+  return valid === true && !Object.values(names).some((name) => isVacuous(name, []));
+}
+
+function undecidedId(id: string): string {
   return findingId('unknown replay', id);
 }

@@ -10,19 +10,6 @@ const count = z.int().min(0);
 const names = z.array(z.string()).readonly();
 const counts = z.record(z.string(), count).readonly();
 
-const inputs = z.object({
-  variant: z.string(),
-  workload: z.string(),
-  seed: z.union([z.number(), z.string()]),
-  attempt: count,
-  turn: count,
-  isFirstTry: z.boolean(),
-  pending: names.optional(),
-  boot: z.object({ seed: z.string(), number: count }).optional(),
-});
-
-const origin = z.object({ scenario: z.string(), inputs });
-
 const schema = z.object({
   campaigns: count,
   nextSeed: z.int().min(1),
@@ -39,8 +26,6 @@ const schema = z.object({
     totals: z.array(count),
     hasUntriedSites: z.boolean(),
   }),
-  /** See `FollowUps`. */
-  formerFailures: z.array(origin.extend({ followUps: count })).default([]),
   /** The samples of `Avoidance`. */
   recentRuns: z.array(
     z.object({
@@ -65,8 +50,11 @@ const schema = z.object({
       test: z.string(),
       /** The spec file of its smallest run. */
       spec: z.string(),
-      /** The draw that first showed it. */
-      origin: origin.optional(),
+      /** The spec file of the run from which that run was reduced, and how often new runs of it showed the violation. */
+      recipe: z.string().optional(),
+      rate: z.object({ failed: count, runs: count }).optional(),
+      /** Since its replay has passed: the steps of the search that are done, its runs, and the runs that count for its confidence. */
+      search: z.object({ steps: count, runs: count, counted: count }).optional(),
       /** The `Reduction` that led to that run. It holds only for this build of Momus, and while the run has this fingerprint. */
       reduced: z.object({ build: z.string(), fingerprint: z.string(), reduction: z.unknown() }).optional(),
     }),

@@ -1,6 +1,5 @@
 import type { Campaign } from '../../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import type { RunSummary } from '../../../findings/run-summary.ts';
 import type { LearnedFile } from '../../../store/learned-file.ts';
 import type { SeriesFacts } from '../campaign-state.ts';
 import type { Gap } from '../general/gaps.ts';
@@ -13,7 +12,6 @@ export class Series {
   /** Undefined for the first campaign. */
   readonly earlier: Learned | undefined;
   private readonly file: LearnedFile<Learned>;
-  private nextSeed = 1;
 
   /** Throws a `UsageError` if the file of the series is damaged or from a newer release. */
   constructor(store: string, { series }: Pick<Campaign, 'series'>) {
@@ -21,22 +19,18 @@ export class Series {
     this.earlier = this.file.read();
   }
 
-  add({ seed }: RunSummary): void {
-    if (typeof seed === 'number') this.nextSeed = Math.max(this.nextSeed, seed + 1);
-  }
-
   /** Passes on the knowledge of a campaign that has ended. An interrupted campaign does so after it is resumed, so no run counts twice. */
-  save(tally: Tally, costs: Pick<Learned, 'costs' | 'runCosts'>, failures: EarlierFailures): void {
+  save(tally: Tally, costs: Learned['costs'], failures: EarlierFailures): void {
     // Another campaign of the series may have ended meanwhile. Its failures and seeds must not get lost.
     const latest = this.file.read();
     const [struck] = tally.coverage.struck.values();
     this.file.write({
       campaigns: (this.earlier?.campaigns ?? 0) + 1,
-      nextSeed: Math.max(this.nextSeed, latest?.nextSeed ?? 1),
-      ...costs,
+      nextSeed: Math.max(tally.draws.nextSeed, latest?.nextSeed ?? 1),
+      costs,
+      runCosts: tally.costs.learned,
       draws: tally.draws.learnedIn(tally.plan!, struck),
       novelty: tally.novelty.learned,
-      formerFailures: tally.followUps.pending,
       recentRuns: tally.avoidance.learned,
       failures: failures.learned(latest?.failures ?? []),
     });
@@ -45,7 +39,7 @@ export class Series {
   /** Undefined for the first campaign. */
   factsOf(
     { novelty, draws, plan, coverage, specs, findings }: Tally,
-    { passed }: EarlierFailures,
+    { gone, searches }: EarlierFailures,
   ): SeriesFacts | undefined {
     const { earlier } = this;
     if (earlier === undefined) return undefined;
@@ -61,7 +55,8 @@ export class Series {
       runs: novelty.runs,
       growth: novelty.growth,
       rarest: rarest && { fault: rarest.fault.name, runs: rarest.runs },
-      passed: passed.filter((id) => !findings.of(id)),
+      passed: gone.filter((id) => !findings.of(id)),
+      searches: Object.fromEntries(Object.entries(searches).filter(([id]) => !findings.of(id))),
       closedGaps: coverage
         .gaps()
         .filter(isClosed)

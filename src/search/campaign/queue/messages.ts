@@ -12,7 +12,7 @@ import type { RunSummary } from '../../../findings/run-summary.ts';
 import { MAX_BEHAVIOURS, MAX_ERRORS } from '../../../run/judging/behaviours.ts';
 import { CPU_PHASES } from '../../../run/perform/cpu/cpu-profile.ts';
 import type { StoppedRun } from '../../../run/pool/run-task.ts';
-import type { Chunk, RunReport, WholeRun } from '../chunk.ts';
+import type { Chunk, RunReport, WholeRun } from '../../executor/chunk.ts';
 
 // Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
 // Messages have placeholders instead of secrets, as stored runs do.
@@ -140,7 +140,7 @@ const lineSchema = z.object({
   lacksFinalReads: z.literal(true).optional(),
   isUnconfirmed: z.literal(true).optional(),
   /** Marks a further finding of the preceding search. */
-  isTrial: z.literal(true).optional(),
+  origin: z.literal('extra').optional(),
   isHang: z.literal(true).optional(),
   mistake: z.literal(true).optional(),
   isShortened: z.literal(true).optional(),
@@ -279,7 +279,7 @@ export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
     const wasRequested =
       line.testId === chunk.testId &&
       line.trial === chunk.trial &&
-      (line.isTrial ? answer.reports[i - 1]?.line.seed === line.seed : pendingSeeds.delete(line.seed));
+      (line.origin ? answer.reports[i - 1]?.line.seed === line.seed : pendingSeeds.delete(line.seed));
     if (!wasRequested) throw invalidResponse(`a run that was not requested, seed ${line.seed}`);
   }
   for (const { seed } of answer.stopped ?? [])
@@ -297,10 +297,10 @@ export function readWhole(data: unknown, line: RunSummary, chunk: Chunk): WholeR
   const requestedSpec = JSON.parse(JSON.stringify({ ...withoutSecrets(chunk.spec), seed: line.seed }));
   // Ignore the fields that a run changes: it records what it found on its machine, and drops `schedule` if it traced nothing.
   const machineFields = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
-  // The finding of a native run or a search has its own settings, and a run that was cut short has a lower time limit.
+  // The finding of a native run or a search has its own settings, and a run that was cut short has a lower time limit or `failFast`.
   const identityOf = (spec: TestSpec) =>
     (chunk.native ?? chunk.crashLimit ?? chunk.spec.interleave) === undefined
-      ? { ...spec, ...machineFields, ...(chunk.maxTime !== undefined && { timeLimit: undefined }) }
+      ? { ...spec, ...machineFields, timeLimit: undefined, failFast: undefined }
       : [spec.system, spec.workload, spec.world, spec.systemParameters?.version];
   if (!isDeepStrictEqual(identityOf(outcome.spec ?? {}), identityOf(requestedSpec)))
     throw invalidResponse('a run of another test');

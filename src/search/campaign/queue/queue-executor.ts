@@ -6,9 +6,9 @@ import { counted } from '../../../core/text/counts.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import type { RunSummary } from '../../../findings/run-summary.ts';
 import type { StoppedRun } from '../../../run/pool/run-task.ts';
+import type { Chunk, Executor, RunReport } from '../../executor/chunk.ts';
+import { crashLine } from '../../executor/run-report.ts';
 import { buildId } from '../build.ts';
-import type { Chunk, Executor, RunReport } from '../chunk.ts';
-import { crashLine } from '../run-report.ts';
 import { codeOf } from './code-of.ts';
 import { announceEnd } from './ending.ts';
 import { type ReceivedChunk, type ReportLine, readAnswer, sentChunk } from './messages.ts';
@@ -245,7 +245,7 @@ class QueueExecutor implements Executor {
       const whole = hasWhole ? await fetchWhole(this.server.redis, line, chunk) : undefined;
       if (hasWhole && whole === undefined) return undefined;
       const report = { ...fields, whole };
-      const search = line.isTrial && reports.pop()!;
+      const search = line.origin && reports.pop()!;
       reports.push(search ? { ...search, further: [...(search.further ?? []), report] } : report);
     }
     for (const { line, hasWhole } of lines) if (hasWhole) await deleteWhole(this.server.redis, line);

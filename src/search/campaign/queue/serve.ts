@@ -7,9 +7,9 @@ import { missingSecrets } from '../../../core/spec/secret-parameters.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
 import type { StoppedRun } from '../../../run/pool/run-task.ts';
 import { StoreError } from '../../../store/store-error.ts';
+import { performChunk } from '../../executor/local-executor.ts';
+import { diskFailure } from '../../executor/run-report.ts';
 import { buildId } from '../build.ts';
-import { performChunk } from '../local-executor.ts';
-import { diskFailure } from '../run-report.ts';
 import type { CampaignPools } from './campaign-pools.ts';
 import { codeOf } from './code-of.ts';
 import { hasEnded } from './ending.ts';
@@ -113,7 +113,7 @@ export async function serveQueue(
       .catch(giveUp);
     const reports = results.flatMap(({ further = [], ...report }) => [
       report,
-      ...further.map((one) => ({ ...one, line: { ...one.line, isTrial: true as const } })),
+      ...further.map((one) => ({ ...one, line: { ...one.line, origin: 'extra' as const } })),
     ]);
     const isLast = await hasEnded(server.redis, sender);
     if (reports.length === 0 && !isLast) throw new Error(`${REQUEUE_PREFIX}this worker was stopped`);

@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import type { Redis } from 'ioredis';
 import type { RunSummary } from '../../../findings/run-summary.ts';
-import type { Chunk, WholeRun } from '../chunk.ts';
+import type { Chunk, WholeRun } from '../../executor/chunk.ts';
 import { readWhole, sentWhole } from './messages.ts';
 import { PREFIX, RESULT_TTL } from './redis.ts';
 

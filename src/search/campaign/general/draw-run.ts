@@ -1,8 +1,6 @@
-// The plan of the general campaign: how a seed becomes a run.
-import { createHash } from 'node:crypto';
 import { MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
 import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
-import type { DrawInputs, DrawnTest, FormerFailure, Guidance } from '../../../core/spec/campaign/campaign.ts';
+import type { DrawnTest, Guidance } from '../../../core/spec/campaign/campaign.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
@@ -44,43 +42,24 @@ export interface Source extends Subject {
   readonly scenarioOf: (seed: Seed) => Scenario;
 }
 
-/** The share of a scenario's runs that are follow-ups, while it has a former failure. */
-const FOLLOW_UP_SHARE = 1 / 3;
-
 /** Draws a run as an ordinary spec, which replays without the campaign. Throws a `UsageError` if the system rejects the spec. */
 export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: Guidance): DrawnTest {
   const { deployment, sizes, registry, given, probe, upgradeFrom } = source;
   const { spec: usual, system, workload } = source.test;
-  const streamOf = (run: Pick<DrawInputs, 'workload' | 'attempt'>) =>
-    `general/${run.workload}/${source.variant}/${run.attempt}`;
-  const fresh = randomOf(seed).fork(streamOf({ workload: usual.workload, attempt }));
+  const stream = `general/${usual.workload}/${source.variant}/${attempt}`;
+  const random = randomOf(seed).fork(stream);
 
   // 1. The scenario. The scheduler chooses it by choosing the seed.
   const scenario = source.scenarioOf(seed);
   const isSwarm = scenario.name === SWARM;
   const hasFaults = isSwarm || scenario.draw !== undefined;
-  const variant = createHash('sha256').update(source.variant).digest('hex').slice(0, 8);
-  const failures = (guidance?.formerFailures ?? []).filter(
-    (run) => run.scenario === scenario.name && run.inputs.variant === variant,
-  );
-  // A follow-up has the inputs of a former failure, and so its size, settings and faults. Only the draws from `fresh` differ.
-  const followed = drawFollowed(failures, fresh.fork('follow'));
   const runs = guidance?.scenarioRuns.get(scenario.name) ?? 0;
-  const inputs: DrawInputs = followed ?? {
-    variant,
-    workload: usual.workload,
-    seed,
-    attempt,
-    // Successive runs of a scenario take its alternatives in turn.
-    turn: guidance
-      ? runs + (guidance.earlierScenarioRuns?.[scenario.name] ?? 0)
-      : fresh.fork('turn').uint32(),
-    isFirstTry: guidance !== undefined && runs < (scenario.firstRuns ?? 0),
-    ...(isSwarm && guidance?.pendingFaults.size ? { pending: [...guidance.pendingFaults] } : {}),
-  };
-  const { turn, isFirstTry, pending = [] } = inputs;
-  const stream = streamOf(inputs);
-  const random = randomOf(inputs.seed).fork(stream);
+  // Successive runs of a scenario take its alternatives in turn.
+  const turn = guidance
+    ? runs + (guidance.earlierScenarioRuns?.[scenario.name] ?? 0)
+    : random.fork('turn').uint32();
+  const isFirstTry = guidance !== undefined && runs < (scenario.firstRuns ?? 0);
+  const pending = isSwarm ? [...(guidance?.pendingFaults ?? [])] : [];
   const isSurvey = pending.length > 0;
 
   // 2. The cluster size. Small clusters are cheapest, and a single node has no peers that hide a loss.
@@ -90,15 +69,10 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
     : clusters.length === 0;
   // The runs of a slow server share a snapshot, so all that precedes the workload comes from their common boot seed.
   const bootName = `${stream}/${isTiny ? 'single' : 'cluster'}`;
-  const bootNumber = followed ? followed.boot?.number : guidance?.bootOf?.(bootName);
-  const bootSeed =
-    bootNumber === undefined
-      ? undefined
-      : (followed?.boot?.seed ?? `${source.firstSeed}-boot-${bootNumber + 1}`);
+  const bootNumber = guidance?.bootOf?.(bootName);
+  const bootSeed = bootNumber === undefined ? undefined : `${source.firstSeed}-boot-${bootNumber + 1}`;
   const isShared = bootSeed !== undefined || system.slowStart === true;
-  const boot = randomOf(
-    bootSeed ?? bootSeedOf({ ...source.test, spec: { ...usual, seed: inputs.seed } }),
-  ).fork(bootName);
+  const boot = randomOf(bootSeed ?? bootSeedOf({ ...source.test, spec: { ...usual, seed } })).fork(bootName);
   const sizing = boot.fork('nodes');
   const [smallest, ...larger] = isTiny ? tiny : clusters;
   const staysSmall = isShared ? bootNumber === 0 : isFirstTry || scenario.isLocal;
@@ -113,7 +87,7 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
   const nodes = chosen ? random.fork('nodes').pick(chosen) : sizing.pick(isLarger ? weighted : [smallest!]);
   // The survey tries even the fault types that trigger a known failure.
   const suspects = [...(guidance?.avoided[nodes === 1 ? 'single' : 'cluster'] ?? [])];
-  const avoided = new Map(suspects.filter(([name]) => !isSurvey || isNarrow(name) || followed));
+  const avoided = new Map(suspects.filter(([name]) => !isSurvey || isNarrow(name)));
 
   // 3. The server's settings. With the default size of its log, a server never sends a snapshot to a lagging node.
   const mayLag = isCluster(nodes) && hasFaults && !system.slowStart;
@@ -132,14 +106,14 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
       ? probe.drawPace(random.fork('pace'))
       : { failover: isCluster(nodes) ? probe.time : probe.estimate };
   const run = { test, deployment, sizes, upgradeFrom, nodes, slowness, ...pace, mayLag, isSurvey, isShared };
-  const load = drawLoad(scenario, run, fresh.fork('load'));
+  const load = drawLoad(scenario, run, random.fork('load'));
   const shapes = scenario.keepsShape
     ? {}
     : { ...workload.shapes, ...(scenario.failovers && workload.sparseShapes) };
   const idle = scenario.idleSeconds ? logScale(random.fork('idle'), ...scenario.idleSeconds) * SECOND : 0;
 
   // 5. The faults.
-  const failover = Math.round(run.failover * (followed ? logScale(fresh.fork('timing'), 70, 140) / 100 : 1));
+  const failover = Math.round(run.failover);
   const setting = { ...run, failover, timeLimit: load.timeLimit, model: usual.model, idle, turn, avoided };
   const faults = drawFaults(scenario, { ...setting, random: random.fork('faults') }, probe, {
     pending,
@@ -167,10 +141,7 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
       system: usual.system,
       systemParameters,
       workload: usual.workload,
-      workloadParameters: drawValues(
-        shapes,
-        (inputs.workload === usual.workload ? random : fresh).fork('shape'),
-      ),
+      workloadParameters: drawValues(shapes, random.fork('shape')),
       nemeses: [...faults.values()].flat(),
       beyondModel: hasOwnFaults && scenario.beyondModel === true,
       ...(hasOwnFaults && scenario.name === UPGRADES && { upgradeFrom }),
@@ -198,15 +169,8 @@ export function drawRun(source: Source, seed: Seed, attempt: number, guidance?: 
     ingredients,
     ...(bootSeed && { boot: bootName }),
     ...(omitted.length > 0 && { avoided: Object.fromEntries(omitted) }),
-    inputs: { ...inputs, ...(bootSeed && { boot: { seed: bootSeed, number: bootNumber! } }) },
-    ...(followed && { isFollowUp: true as const }),
   };
   return { ...drawn, parts, isSuitable: omitted.length === avoided.size && (hasOwnFaults || !scenario.draw) };
-}
-
-/** Step 1: the former failure to follow, if any. */
-function drawFollowed(failures: readonly FormerFailure[], random: RandomStream): DrawInputs | undefined {
-  return failures.length > 0 && random.chance(FOLLOW_UP_SHARE) ? random.pick(failures).inputs : undefined;
 }
 
 interface LoadSetting extends Subject, Pick<FaultSetting, 'nodes' | 'slowness' | 'failover' | 'isShared'> {

@@ -1,6 +1,6 @@
-import type { CampaignTest, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
-import { startsSlowly } from '../../run/snapshots/boot.ts';
-import type { Tally } from './tally.ts';
+import type { CampaignTest, Guidance, RunParts } from '../../../core/spec/campaign/campaign.ts';
+import { startsSlowly } from '../../../run/snapshots/boot.ts';
+import type { Tally } from '../tally.ts';
 
 /** The number of runs that share a boot of slow servers, on each thread. Fewer would spend much of the time on boots, and more would try few settings. */
 const RUNS_PER_BOOT = 8;
@@ -10,17 +10,13 @@ interface Situation {
   /** The draws of the runs in progress. */
   readonly active: readonly RunParts[];
   readonly threads: number;
-  readonly isSurveying: boolean;
   /** Default: a new draw. */
   readonly avoided?: Guidance['avoided'] | undefined;
 }
 
 /** Guides the next draw of a general campaign by its results so far. */
-export function guidanceFrom(
-  tally: Tally,
-  { tests, active, threads, isSurveying, avoided }: Situation,
-): Guidance {
-  const { draws, avoidance, followUps, hasSlowStart } = tally;
+export function guidanceFrom(tally: Tally, { tests, active, threads, avoided }: Situation): Guidance {
+  const { draws, avoidance, hasSlowStart } = tally;
   const scenarioRuns = new Map(draws.scenarioRuns);
   for (const { scenario } of active) scenarioRuns.set(scenario, (scenarioRuns.get(scenario) ?? 0) + 1);
   const held = active.flatMap(({ faults = [] }) => faults);
@@ -35,8 +31,6 @@ export function guidanceFrom(
     scenarioRuns,
     earlierScenarioRuns: draws.earlierScenarioRuns,
     pendingFaults: new Set(untried.length > 0 ? untried : pending),
-    // A follow-up would not test what the survey lacks.
-    formerFailures: isSurveying ? [] : followUps.pending,
     avoided: avoided ?? avoidance.draw(),
     ...(isSlow && { bootOf }),
   };

@@ -1,12 +1,14 @@
-// @module-tag slow
 import { expect, test } from 'vitest';
-import type { Anomaly } from '../../../checkers/checker.ts';
-import { firstFailureOf, isSameFailure } from '../../../src/findings/compare.ts';
+import type { Anomaly } from '../../checkers/checker.ts';
+import { compare, type Signature } from '../../src/findings/compare.ts';
+import { firstFailureOf } from '../../src/findings/failure.ts';
 
 function failureWith(fields: Partial<Anomaly> & { kind: string }, checker = 'any') {
   const anomalies = [{ message: 'a message', ops: [], ...fields }];
   return firstFailureOf({ verdicts: [{ checker, valid: false, anomalies, counts: {}, vacuous: [] }] });
 }
+
+const isSameFailure = (bug: Signature, failure: Signature) => compare(bug, failure) === 'same';
 
 function isSame(kind: string, first: string | undefined, second: string): boolean {
   return isSameFailure(failureWith({ kind, error: first }), failureWith({ kind, error: second }));
@@ -17,6 +19,7 @@ test.each([
   ['SIGSEGV at 0xc000ab', 'SIGSEGV at 0xdeadbeef', true],
   ['unknown member 8e9e05c5', 'unknown member 91bc3c39', true],
   ['panic: bad page 7', 'panic: log is truncated', false],
+  ['fatal: internal error 34437', 'fatal: internal error 50853', false],
   ['bad header', 'dead header', false],
 ])('the crashes "%s" and "%s" are the same: %s', (first, second, expected) => {
   expect(isSame('crashed', first, second)).toBe(expected);
