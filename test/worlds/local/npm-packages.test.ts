@@ -38,9 +38,9 @@ test('a package is found by its folder, and one that is not there is missing', (
   expect(
     npmInstall([
       { name: 'pg', version: '8.23.1' },
-      { name: 'nats', version: '2.29.3' },
+      { name: '@nats-io/transport-node', version: '3.5.0' },
     ]),
-  ).toBe('npm install pg@8.23.1 nats@2.29.3');
+  ).toBe('npm install pg@8.23.1 @nats-io/transport-node@3.5.0');
 });
 
 test('a package that is too old is refused where a system needs it', () => {

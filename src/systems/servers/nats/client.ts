@@ -1,4 +1,4 @@
-import type { NatsConnection } from 'nats';
+import type { NatsConnection } from '@nats-io/transport-node';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import {
@@ -8,7 +8,7 @@ import {
   type KnownError,
   type ServerClientContext,
 } from '../toolkit.ts';
-import { ask, connect, JetStreamError } from './connection.ts';
+import { ask, connect, JetStreamError, NO_RESPONDERS } from './connection.ts';
 import type { Settings } from './parameters.ts';
 import { dequeue, QUEUE } from './queue.ts';
 import { STREAM } from './stream.ts';
@@ -27,12 +27,15 @@ export const ERRORS: readonly KnownError[] = [
   { match: '10008', name: 'unavailable', definite: false },
   { match: '10039', name: 'not-enabled', definite: false },
   { match: '10076', name: 'not-enabled', definite: false },
-  // No subscriber received the request.
-  { match: '503', name: 'no-responders', definite: true },
-  { match: 'TIMEOUT', name: 'timeout', definite: false },
-  { match: 'CONNECTION_REFUSED', name: 'connection-refused', definite: true },
-  { match: 'CONNECTION_CLOSED', name: 'connection-closed', definite: false },
-  { match: 'DISCONNECT', name: 'connection-closed', definite: false },
+  // The library's errors have no codes. The patterns are anchored, because an error of JetStream may quote the same words.
+  { match: NO_RESPONDERS, name: 'no-responders', definite: true },
+  { match: /^timeout$/, name: 'timeout', definite: false },
+  { match: /^connection refused$/, name: 'connection-refused', definite: true },
+  {
+    match: /^(closed connection|connection (closed|disconnected))$/,
+    name: 'connection-closed',
+    definite: false,
+  },
   ...CONNECTION_ERRORS,
 ];
 

@@ -1,17 +1,20 @@
-import type { Msg, NatsConnection } from 'nats';
+import type { Msg, NatsConnection } from '@nats-io/transport-node';
 import { paddedJson } from '../shared/padding.ts';
 import type { NodeLocation, NpmPackage } from '../toolkit.ts';
 
-export const NATS: NpmPackage = { name: 'nats', version: '2.29.3', oldest: '2.15.0' };
+export const NATS: NpmPackage = { name: '@nats-io/transport-node', version: '3.5.0', oldest: '3.0.0' };
 
 export const CLIENT_PORT = 4222;
+
+/** The library's error message for a request that no subscriber has received. */
+export const NO_RESPONDERS = /^no responders: /;
 
 /** The connection timeout in ms. It is generous for a local network. */
 const CONNECT_TIMEOUT = 3_000;
 
 /** Connects to one server. The connection never reconnects or fails over to another server. */
 export async function connect({ address }: NodeLocation): Promise<NatsConnection> {
-  const nats = await import('nats');
+  const nats = await import('@nats-io/transport-node');
   return nats.connect({
     servers: `${address}:${CLIENT_PORT}`,
     reconnect: false,
@@ -62,7 +65,7 @@ export async function send(
   payload: string,
   { timeout, headers }: RequestOptions,
 ): Promise<Msg> {
-  const messageHeaders = (await import('nats')).headers();
+  const messageHeaders = (await import('@nats-io/transport-node')).headers();
   for (const [name, value] of Object.entries(headers ?? {})) messageHeaders.set(name, value);
   return connection.request(subject, payload, { timeout, ...(headers && { headers: messageHeaders }) });
 }

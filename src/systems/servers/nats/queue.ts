@@ -1,4 +1,4 @@
-import type { NatsConnection } from 'nats';
+import type { NatsConnection } from '@nats-io/transport-node';
 import { type Completion, SECOND } from '../toolkit.ts';
 import { ask, JetStreamError } from './connection.ts';
 

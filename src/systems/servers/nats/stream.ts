@@ -1,4 +1,4 @@
-import type { NatsConnection } from 'nats';
+import type { NatsConnection } from '@nats-io/transport-node';
 import type { Cluster, NodeLocation } from '../toolkit.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
 import { createConsumer, queueSettings } from './queue.ts';

@@ -33,7 +33,7 @@ test.each<[string, readonly KnownError[], string, string, string]>([
   ['NATS', NATS, '10077', 'JetStream: cannot write block 503', 'info'],
   ['NATS', NATS, '10008', 'JetStream: JetStream system temporarily unavailable', 'info'],
   ['NATS', NATS, '10164', 'JetStream: wrong last sequence', 'fail'],
-  ['NATS', NATS, '503', '503', 'fail'],
+  ['NATS', NATS, '10077', 'JetStream: connection refused', 'info'],
 ])('%s: the error of a write is classified by the table', async (_, errors, code, message, type) => {
   const invocation = { f: 'write', value: Object.assign(new Error(message), { code }) };
   expect((await new Failing(CONTEXT, errors).invoke(invocation)).type, message).toBe(type);

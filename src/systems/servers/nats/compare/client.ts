@@ -1,9 +1,9 @@
-import type { Msg, NatsConnection } from 'nats';
+import type { Msg, NatsConnection } from '@nats-io/transport-node';
 import { ConnectedClient } from '../../shared/connected-client.ts';
 import type { Attempt } from '../../shared/server-client.ts';
 import type { Completion, Invocation, ServerClientContext } from '../../toolkit.ts';
 import { ERRORS } from '../client.ts';
-import { ask, connect, JetStreamError, responseIn, send } from '../connection.ts';
+import { ask, connect, JetStreamError, NO_RESPONDERS, responseIn, send } from '../connection.ts';
 import { isMissing, isRejection, rejectionOf } from './rejections.ts';
 import { ACKNOWLEDGEMENTS, destinationOf, type NatsRequest } from './requests.ts';
 import {
@@ -26,9 +26,6 @@ const OF_MESSAGES = /^STREAM\.(PURGE|MSG\.)/;
 
 /** The time after which a client ends a fetch itself, in ms. A server does not always report that the request has expired. */
 const FETCH_TIMEOUT = 100;
-
-/** The status of a request that no subscriber has received. */
-const NO_RESPONDERS = '503';
 
 /** Sends generated requests. The progress of consumers is not compared, because a server replicates and stores it after it has responded. */
 export class RequestClient extends ConnectedClient<NatsConnection> {
@@ -97,7 +94,7 @@ export class RequestClient extends ConnectedClient<NatsConnection> {
       );
       return { stream, subject: request.subject, seq, duplicate };
     } catch (error) {
-      if ((error as { readonly code?: string }).code !== NO_RESPONDERS) throw error;
+      if (!NO_RESPONDERS.test((error as Error).message)) throw error;
       attempt.changes = false;
       // This is a rejection only if the stream does not exist. Otherwise the stream has no leader.
       await this.info(connection, `STREAM.INFO.${request.stream}`);
@@ -119,7 +116,7 @@ export class RequestClient extends ConnectedClient<NatsConnection> {
     const { command, stream, consumer, body } = request;
     // Nothing responds for a consumer that does not exist.
     const { config } = await this.info<ConsumerInfo>(connection, `CONSUMER.INFO.${stream}.${consumer}`);
-    const inbox = (await import('nats')).createInbox();
+    const inbox = (await import('@nats-io/transport-node')).createInbox();
     const subscription = connection.subscribe(inbox, { max: Number(body!.batch) });
     connection.publish(destinationOf(request), JSON.stringify(body), { reply: inbox });
     const timer = setTimeout(() => subscription.unsubscribe(), FETCH_TIMEOUT);

@@ -1,7 +1,7 @@
 // JetStream's leaders serve reads without confirming that they still lead, or have applied all acknowledged requests. A dump does both.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NatsConnection } from 'nats';
+import type { NatsConnection } from '@nats-io/transport-node';
 import { ask as askHttp } from '../../shared/http.ts';
 import type { NodeLocation } from '../../toolkit.ts';
 import { ask } from '../connection.ts';
