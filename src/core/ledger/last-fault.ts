@@ -6,11 +6,12 @@ export class LastFault {
   unchecked: string | undefined;
   /** Whether the test's source has checks that Momus would not see pass. It reads files, so call it only if needed. */
   mayHaveHiddenChecks: () => boolean = () => false;
-  /** Whether the source of the test function has an assertion. */
+  /** Whether the source of the test function has an assertion, or a helper has run an assertion after a successful operation. */
   hasAssertion = false;
   /** Whether an assertion, an invariant or a checker has run. */
   hasVerified = false;
   private hasOperation = false;
+  private hadAnyOperation = false;
   private hasHiddenChecks = false;
 
   /** Records a fault. Only the first fault of a `faults(...)` call counts, since the test cannot know which fault is the last. */
@@ -20,7 +21,15 @@ export class LastFault {
   }
 
   observe({ process, type }: Op): void {
-    this.hasOperation ||= process !== 'nemesis' && type === 'ok';
+    if (process === 'nemesis' || type !== 'ok') return;
+    this.hasOperation = true;
+    this.hadAnyOperation = true;
+  }
+
+  /** Called when the test evaluates an assertion. Before the first operation, it can only check the setup. */
+  onAssertion(): void {
+    this.hasAssertion ||= this.hadAnyOperation;
+    this.onVerification();
   }
 
   /** Called when the test evaluates an assertion or an invariant. */

@@ -101,6 +101,18 @@ test('the sentences of these blind spots', async () => {
   );
 });
 
+test('an assertion in a helper may verify the operations, unless it precedes them all', async () => {
+  const folder = projectOf(`
+    import { expect } from 'vitest';
+    const verify = (actual, expected) => assert.equal(actual, expected);
+    const verifyWithVitest = (actual, expected) => expect(actual).toBe(expected);
+    test('assertion last', async () => { await up(); await adds(); verify(await read(), 6); });
+    test('vitest last', async () => { await up(); await adds(); verifyWithVitest(await read(), 6); });
+    test('operations last', async () => { await up(); verify(await get('/'), 0); await adds(); });`);
+  const { out } = await momusTest(folder, '--json');
+  expect(out.split('\n').map((line) => JSON.parse(line).valid)).toEqual([true, true, 'unknown']);
+});
+
 const MODEL = (rejection: string) =>
   `await record('take', 1, () => 'taken'); await check(linearizable({ model: { init: () => new Set(), step: ${rejection} } }));`;
 

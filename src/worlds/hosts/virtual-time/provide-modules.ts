@@ -91,9 +91,10 @@ export function provideTestModules(
   const runner = () => modules.load(FILES.runnerImports);
   let vitest: object | undefined;
   const getVitest = (): object =>
-    (vitest ??= runner().createVitest(getSuites(), dependencyLoader('vitest', process, file), () =>
-      backend.verified('assertion'),
-    ));
+    (vitest ??= runner().createVitest(getSuites(), dependencyLoader('vitest', process, file), () => {
+      lastFault.onAssertion();
+      backend.verified('assertion');
+    }));
   modules.provide('vitest', getVitest);
   defineVitestGlobals(
     outside(() => readSource(file)),

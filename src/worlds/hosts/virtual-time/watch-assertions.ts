@@ -15,8 +15,9 @@ export function watchAssertions({ realm }: Process, lastFault: LastFault): void 
       let method: unknown = methods[name];
       const get = () => {
         // Count only the user's calls, because Node's own `fetch` and packages use assertions too.
-        const isWanted = lastFault.unchecked !== undefined || !lastFault.hasVerified;
-        if (isWanted && isThrownByUser(callerOf(get))) lastFault.onVerification();
+        const { unchecked, hasVerified, hasAssertion } = lastFault;
+        const isWanted = unchecked !== undefined || !hasVerified || !hasAssertion;
+        if (isWanted && isThrownByUser(callerOf(get))) lastFault.onAssertion();
         return method;
       };
       const set = (replacement: unknown) => {
