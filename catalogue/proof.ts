@@ -1,5 +1,5 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseDuration } from '../src/core/world/nanos.ts';
@@ -39,7 +39,6 @@ const folder = mkdtempSync(join(tmpdir(), 'momus-proof-'));
 const store = new Store(folder);
 store.prepare();
 const pool = new RunPool();
-const [processor] = cpus();
 try {
   for (const system of simulated) {
     if (positionals.length > 0 && !positionals.includes(system.name)) continue;
@@ -62,12 +61,7 @@ try {
 function save(): void {
   const sorted = simulated.flatMap(({ name }) => proofs.get(name) ?? []);
   writeFileSync(DATA, `[\n${sorted.map((proof) => JSON.stringify(proof)).join(',\n')}\n]\n`);
-  const place = {
-    cores: cpus().length,
-    processor: processor?.model.trim() ?? 'unknown processor',
-    node: process.versions.node,
-  };
-  writeFileSync(PAGE, proofPage(sorted, place));
+  writeFileSync(PAGE, proofPage(sorted));
 }
 
 function report({ system, right, bugs }: SystemProof): void {

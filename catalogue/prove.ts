@@ -7,6 +7,7 @@ import type { SystemModel } from '../src/core/world/system-model.ts';
 import type { RunPool } from '../src/run/pool/run-pool.ts';
 import type { JudgedRun, RunResult } from '../src/run/pool/run-task.ts';
 import { registry } from '../src/run/registry.ts';
+import { VERSION } from '../src/version.ts';
 
 /** From each of these on, seeds are tried until the bug is found. */
 const STARTS = [1, 1001, 2001, 3001, 4001];
@@ -23,6 +24,8 @@ const MAX_TRIES = 4;
 /** The results of running one system under many seeds. Plain data. */
 export interface SystemProof {
   readonly system: string;
+  /** The release of Momus that made these runs. */
+  readonly release: string;
   readonly right: readonly RightProof[];
   readonly bugs: readonly BugProof[];
 }
@@ -81,7 +84,7 @@ export async function prove(system: System, options: ProofOptions): Promise<Syst
   }
   const bugs: BugProof[] = [];
   for (const bug of Object.keys(system.bugs)) bugs.push(await proveBug(system.name, bug, options));
-  return { system: system.name, right, bugs };
+  return { system: system.name, release: VERSION, right, bugs };
 }
 
 /** A node that may come back may also stay away: what is never brought back by a restart hides only there. */
