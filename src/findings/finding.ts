@@ -3,7 +3,7 @@ import type { FaultClass } from './fault-classes.ts';
 import type { RunSummary } from './run-summary.ts';
 import type { Traits } from './traits.ts';
 
-/** The result of judging a failure by replays. Only a failure that no known cause explains has a `cause`. Plain JSON data. */
+/** The result of judging a failure by replays. Only a failure that no known bug explains has a `cause`. Plain JSON data. */
 export interface Reduction {
   /** The `caseOf` the judged failure. Releases up to 0.9.0 stored one reduction for each cause, under the ID of that cause. */
   readonly of?: string | undefined;

@@ -124,11 +124,11 @@ class NightlyJob {
     if (status === null || status > EXIT.unknown)
       throw new Error(`the campaign in ${store} failed: ${stderr}`);
     const lines = stdout.split('\n').slice(0, -1);
-    const statuses = lines.map((line) => (JSON.parse(line) as { failure?: Finding }).failure?.status);
+    const findings = lines.flatMap((line) => (JSON.parse(line) as { failure?: Finding }).failure ?? []);
     return {
       runs: linesIn(store).filter(({ origin }) => !origin).length,
       failures: this.failuresOf(name).length,
-      newFindings: statuses.filter((one) => one === 'new').length,
+      newFindings: findings.filter((one) => one.status === 'new' || one.isUndecided).length,
     };
   }
 

@@ -20,7 +20,7 @@ A campaign file:
 export function campaignCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('campaign'), CAMPAIGN)
     .description('Search for bugs in a server, the tests of a campaign file, or every built-in system')
-    .argument('[file]', 'a campaign file (YAML), or a server; see docs/ci-and-campaigns.md')
+    .argument('[file]', 'a campaign file (YAML), or a server; see docs/campaigns.md')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: CampaignFlags) => {
       const { campaign } = await import('../commands/campaign.ts');
