@@ -116,7 +116,7 @@ export class KnownBugs {
           .some(({ explainedBy, despite }) => explainedBy === id && despite === own.needs));
     const [better] = [...this.accepted(cause), ...results.keys()]
       .filter((other) => byPreference(other, own) < 0 && compare(other, own) !== 'other')
-      .filter((other) => other.needs === own.needs || mayBeMilder(other))
+      .filter((other) => (other.needs === own.needs ? hasAllFiles(other, own.files) : mayBeMilder(other)))
       .sort(byPreference);
     if (better === undefined) return own.id;
     return better.isAccepted ? better.id : this.findingOf(results.get(better)!);
@@ -156,6 +156,11 @@ function bugOf({ cause, of, needs, settings = [], files }: Reduction): KnownBug 
   };
 }
 
+/** Whether a bug accounts for each file that a failure needs to lose. */
+export function hasAllFiles(bug: KnownBug, files: readonly string[] = []): boolean {
+  return files.every((file) => differences({ files: bug.files }, { files: [file] }).length === 0);
+}
+
 /** The names of the settings that are part of a finding's ID. */
 export function neededNames(settings: readonly string[]): string[] {
   return settings.filter((setting) => setting !== PREVIOUS_RELEASE).map(settingName);
@@ -171,7 +176,7 @@ function byPreference(a: KnownBug, b: KnownBug): number {
     severityOf(a.needs) - severityOf(b.needs) ||
     Number(b.symptom === LOSS) - Number(a.symptom === LOSS) ||
     a.settings.length - b.settings.length ||
-    (a.files?.length ?? Number.MAX_SAFE_INTEGER) - (b.files?.length ?? Number.MAX_SAFE_INTEGER) ||
+    (b.files?.length ?? -1) - (a.files?.length ?? -1) ||
     (a.id < b.id ? -1 : Number(a.id > b.id))
   );
 }

@@ -64,6 +64,10 @@ export function printCampaignJson(
           pairs: tally.draws.pairsIn(tally.plan),
           avoided: avoidedIn(tally),
           growth: tally.novelty.growth,
+          followUps: Object.values(state.facts.series?.searches ?? {}).reduce(
+            (sum, { runs }) => sum + runs,
+            0,
+          ),
           searches: state.facts.series?.searches,
           notReproduced: state.facts.series?.passed,
         }),

@@ -5,7 +5,7 @@ import { compare, signatureOf } from '../../findings/compare.ts';
 import { withoutSettings } from '../../findings/drawn-settings.ts';
 import { CRASH, type FaultClass, NO_FAULT, severityOf, worstClassOf } from '../../findings/fault-classes.ts';
 import { POWER_LOSS } from '../../findings/fault-names.ts';
-import type { KnownBug } from '../../findings/known.ts';
+import { hasAllFiles, type KnownBug } from '../../findings/known.ts';
 import {
   classesIn,
   type Scripted,
@@ -77,7 +77,12 @@ export async function judgeFailure(
     return { ...found, match, settings: [], files: hasFiles ? cause.lost : undefined, isProven: false };
   const files = hasFiles ? await neededFiles(match, trials) : undefined;
   for (const bug of known) {
-    if (bug.needs !== needs || compare(bug, { ...signatureOf(match.cause), files }) === 'other') continue;
+    if (
+      bug.needs !== needs ||
+      !hasAllFiles(bug, files) ||
+      compare(bug, { ...signatureOf(match.cause), files }) === 'other'
+    )
+      continue;
     if (
       bug.settings.length === 0 ||
       (await trials.vanishes(withoutSettings(match.script, bug.settings), trials.attempts.length))

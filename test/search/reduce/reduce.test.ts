@@ -212,6 +212,7 @@ test('a documented weakness does not hide a failure that persists without its fa
 test.each<[string, string[], (trial: Trial) => boolean]>([
   ['one file', ['index'], ({ loses }) => loses('index')],
   ['two files', ['index', 'wal'], ({ loses }) => loses('index') && loses('wal')],
+  ['either of two files', ['index', 'wal'], ({ loses }) => loses('index') || loses('wal')],
   ['no file', [], ({ has }) => has('power')],
 ])('a failure that needs the loss of %s lists %j, which are part of its ID', async (_, files, bug) => {
   const id = classId('etcd', 'lost data', 'power loss', [], files);

@@ -108,7 +108,7 @@ test('a failure that may be known is judged although the share of reductions is 
     offer(queue, 'lost data', 'lost', ['pause']);
     offer(queue, 'lost data', 'lost', ['pause', 'kill']);
     expect(queue.isUndecided).toBe(true);
-    expect(takeAll(queue, phase)).toEqual(['lost pause,kill']);
+    expect(takeAll(queue, phase)).toEqual(['lost pause', 'lost pause,kill']);
   }
 });
 

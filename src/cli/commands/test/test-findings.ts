@@ -39,6 +39,7 @@ export class TestFindings {
   private readonly subjects = new Set<string>();
   private readonly tests: RunCounts[] = [];
   private readonly failures = new Map<RunResult, StoredFailure>();
+  private readonly results = new Map<string, RunResult>();
   /** Whether the servers of some test never performed an operation, because they crashed while they booted. */
   private hasUnstarted = false;
 
@@ -79,6 +80,7 @@ export class TestFindings {
       const failure = { line: { ...line, causes }, test: resolved };
       this.findings.add(failure.line, resolved.spec, causes, this.mayReplay(failure));
       this.failures.set(result, failure);
+      this.results.set(keyOf(line), result);
     }
   }
 
@@ -95,8 +97,7 @@ export class TestFindings {
 
   /** The smallest run that shows a finding. */
   runOf({ fastest }: Finding): RunResult {
-    const isFastest = ({ testId, trial }: RunSummary) => testId === fastest.testId && trial === fastest.trial;
-    return this.failures.entries().find(([, { line }]) => isFastest(line))![0];
+    return this.results.get(keyOf(fastest))!;
   }
 
   /** Whether a finding does not fail the command. */
@@ -153,6 +154,11 @@ export class TestFindings {
         : [paint.yellow(wrap(`? no verdict, because ${reason}`, width, '  ').trimStart())]),
     ].join('\n');
   }
+}
+
+/** A reduction copies the line of its run, so runs are looked up by this key. */
+function keyOf({ testId, trial }: RunSummary): string {
+  return `${testId} ${trial}`;
 }
 
 /** A search counts as one run, which has a verdict if one of its findings has. */
