@@ -56,6 +56,7 @@ function childIndex(key: string, depth: number): number {
   return (fnv1a(key) >>> (2 * depth)) & 3;
 }
 
+/** FNV-1a barely mixes its last characters, so the hashes of similar keys could cancel out in an XOR. A second pass prevents that. */
 function hashOf(key: string, ts: Timestamp): number {
-  return ts === NEVER ? 0 : fnv1a(`${ts.writer} ${ts.n} ${key}`);
+  return ts === NEVER ? 0 : fnv1a(String(fnv1a(`${ts.writer} ${ts.n} ${key}`)));
 }
