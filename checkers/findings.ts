@@ -10,7 +10,7 @@ import { withWholeHistoryIndices } from './renumbered.ts';
  * Optional fields of an anomaly. If it has edges, `witnesses` defaults to the operations that are not on the
  * cycle.
  */
-export type Evidence = Pick<
+export type AnomalyDetails = Pick<
   Anomaly,
   'keys' | 'witnesses' | 'entries' | 'loss' | 'subtype' | 'formerSubtypes'
 > & {
@@ -41,7 +41,7 @@ export class Findings {
     ops: readonly number[],
     message: () => Words,
     key?: Key,
-    evidence?: () => Evidence,
+    evidence?: () => AnomalyDetails,
   ): void {
     const total = (this.totals.get(kind) ?? 0) + 1;
     this.totals.set(kind, total);
@@ -91,7 +91,7 @@ export class Findings {
 
 function withWitnesses(
   ops: readonly number[],
-  { keys = [], edges = [], witnesses, entries, loss, subtype, formerSubtypes }: Evidence = {},
+  { keys = [], edges = [], witnesses, entries, loss, subtype, formerSubtypes }: AnomalyDetails = {},
 ): Pick<Anomaly, 'keys' | 'edges' | 'witnesses' | 'entries' | 'loss' | 'subtype'> {
   const onCycle = new Set(edges.flatMap(({ from, to }) => [from, to]));
   const others = witnesses ?? (edges.length === 0 ? [] : ops.filter((i) => !onCycle.has(i)));

@@ -9,7 +9,7 @@ import type { History } from '../../histories/history.ts';
 import { losesUnsyncedWrites } from '../../src/core/faults/kinds.ts';
 import { describeDifference } from '../comparison/describe-difference.ts';
 import { type Difference, differencesBetween } from '../comparison/differences.ts';
-import type { Evidence, Findings } from '../findings.ts';
+import type { AnomalyDetails, Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import type { Operation } from '../history/operations.ts';
@@ -68,7 +68,7 @@ export class Report {
     ops: readonly Operation[],
     sentence: Words,
     sides: Sides<Contents>,
-    evidence?: Evidence,
+    evidence?: AnomalyDetails,
   ): void {
     const entries = differingEntries(sides.actual, sides.expected).map((name) => name.split(' '));
     const kinds = new Set(entries.flatMap((words) => (words.length > 1 ? words[0]! : [])));
@@ -89,7 +89,7 @@ export class Report {
     ops: readonly Operation[],
     sentence: Words,
     { actual, expected }: Sides<unknown>,
-    evidence: Evidence,
+    evidence: AnomalyDetails,
   ): void {
     if (this.excuse !== undefined && ops.at(-1)!.event > this.excuse.from) {
       const cause = this.excuse.kind.startsWith('clock/') ? 'a clock fault' : 'the loss of unsynced writes';

@@ -1,5 +1,5 @@
 import type { Maintained, Maintenance, Verification, Verified } from '../../histories/compared-operations.ts';
-import type { Evidence, Findings } from '../findings.ts';
+import type { AnomalyDetails, Findings } from '../findings.ts';
 import type { Operation } from '../history/operations.ts';
 import type { Report } from './report.ts';
 
@@ -10,7 +10,7 @@ const RECOVERIES: Readonly<Record<NonNullable<Verification['after']>, string>> =
 };
 
 /** A kill may lose any entry, so the entry does not identify the bug. */
-const KILL: Evidence = { subtype: 'kill', guarantee: 'A kill must not change the contents.' };
+const KILL: AnomalyDetails = { subtype: 'kill', guarantee: 'A kill must not change the contents.' };
 
 /** The first `verify` operation that has found a difference. */
 export function failedVerification(operations: readonly Operation[]): Operation | undefined {

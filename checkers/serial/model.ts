@@ -6,7 +6,14 @@ import { isSuccess, type Observation, type Participant, type Reference } from '.
 import { likelyPartners } from './partners.ts';
 import { generalPath } from './paths.ts';
 import { requestCounters } from './request-counters.ts';
-import { type Evidence, patternOf, patternWithIds, type Samples, Template, withTimesOf } from './template.ts';
+import {
+  patternOf,
+  patternWithIds,
+  type Samples,
+  type SerialFacts,
+  Template,
+  withTimesOf,
+} from './template.ts';
 import { isInDocument, type View, viewOf } from './view.ts';
 
 /** A serial run that may explain a trial. */
@@ -109,7 +116,7 @@ function isKeyOf(table: string, column: string): boolean {
 /** Stands for the value of a variant that lacks the enclosing field. */
 const UNKNOWN = Symbol('unknown');
 
-interface VariantEvidence extends Evidence {
+interface VariantEvidence extends SerialFacts {
   /** For each variant, whether it took another path through the service. It then shows only which words are times. */
   readonly isOnlyForTimes: readonly boolean[];
 }

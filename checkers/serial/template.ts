@@ -41,7 +41,7 @@ export class Template {
 }
 
 /** The facts about a serial run and its variants that decide which words are generated. */
-export interface Evidence {
+export interface SerialFacts {
   /** The date of the run, in ms since 1970. */
   readonly now: number;
   /** The words that existed before the trial. */
@@ -51,7 +51,7 @@ export interface Evidence {
 }
 
 /** Finds the generated words of a text. */
-export function patternOf(samples: Samples, evidence: Evidence): Pattern {
+export function patternOf(samples: Samples, evidence: SerialFacts): Pattern {
   return split(samples, WORDS, (word) => wordPattern(word, evidence)) ?? volatile(samples);
 }
 
@@ -70,7 +70,7 @@ export function patternWithIds(text: string, ids: ReadonlySet<string>, scope: st
   return { separator: SEGMENTS, parts: text.split(SEGMENTS).map(holeOf) };
 }
 
-function wordPattern(all: Samples, evidence: Evidence): Pattern {
+function wordPattern(all: Samples, evidence: SerialFacts): Pattern {
   const { now, known, hasOtherSeed } = evidence;
   const [word] = all;
   if (isConstant(all)) return word;

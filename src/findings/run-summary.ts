@@ -1,6 +1,6 @@
 import type { Validity } from '../../checkers/checker.ts';
 import type { CommandUse } from '../../checkers/compared-requests/compared-requests.ts';
-import type { Evidence } from '../core/spec/blind-spots.ts';
+import type { RunBlindSpots } from '../core/spec/blind-spots.ts';
 import type { RunParts } from '../core/spec/campaign/campaign.ts';
 import type { Seed } from '../core/world/random.ts';
 import type { RunCoverage } from '../run/judging/run-coverage.ts';
@@ -9,7 +9,7 @@ import type { Cause } from './cause.ts';
 import type { NativeSummary } from './native-summary.ts';
 
 /** A run as a line of the campaign's index. */
-export interface RunSummary extends Evidence {
+export interface RunSummary extends RunBlindSpots {
   /** The test's ID. Together with the trial number (or else the seed), it identifies the run. */
   readonly testId: string;
   readonly seed: Seed;

@@ -17,7 +17,7 @@ import type { ChainOrder, Zone, ZoneViolation } from './zones.ts';
 export type RegisterViolation = ClusterViolation | ZoneViolation | Covered;
 
 /** A register's data, as needed to describe a violation. */
-export interface Evidence {
+export interface RegisterFacts {
   readonly history: History;
   /** The prefix of the register's operations that shows the violation, and all its operations. */
   readonly ops: RegisterOperations;
@@ -27,7 +27,7 @@ export interface Evidence {
 }
 
 /** Builds the counterexample for a violation, with as few events as possible. */
-export function proveRegister(evidence: Evidence, violation: RegisterViolation): Anomaly {
+export function proveRegister(evidence: RegisterFacts, violation: RegisterViolation): Anomaly {
   switch (violation.kind) {
     case 'thin-air':
     case 'future':
@@ -46,20 +46,20 @@ export function proveRegister(evidence: Evidence, violation: RegisterViolation):
 }
 
 /** The event that represents `op` in a counterexample: its completion, or its invocation if it is pending. */
-function eventOf({ ops }: Evidence, op: number): number {
+function eventOf({ ops }: RegisterFacts, op: number): number {
   return ops.ret[op] === NEVER ? ops.call[op]! : ops.ret[op]!;
 }
 
-function describe({ history, ops }: Evidence, op: number): Phrase {
+function describe({ history, ops }: RegisterFacts, op: number): Phrase {
   return describeOp(history, ops.call[op]!);
 }
 
-function value({ values }: Evidence, id: number): string {
+function value({ values }: RegisterFacts, id: number): string {
   return formatValue(values[id]);
 }
 
 function anomaly(
-  evidence: Evidence,
+  evidence: RegisterFacts,
   kind: AnomalyName,
   ops: readonly number[],
   all: readonly Words[],
@@ -77,7 +77,7 @@ function anomaly(
 }
 
 /** Describes a read of a value that was written only later, or never. */
-function withoutSource(evidence: Evidence, reader: number): Anomaly {
+function withoutSource(evidence: RegisterFacts, reader: number): Anomaly {
   const { history, ops, whole, values } = evidence;
   const id = ops.value[reader]!;
   const saw = phrase`${describe(evidence, reader)} saw the value ${value(evidence, id)}`;
@@ -106,7 +106,7 @@ function withoutSource(evidence: Evidence, reader: number): Anomaly {
 }
 
 /** The completion of a failed operation that would have installed `wanted`, or -1. */
-function failedWrite({ history, ops }: Evidence, wanted: unknown): number {
+function failedWrite({ history, ops }: RegisterFacts, wanted: unknown): number {
   const name = identity(wanted);
   for (let i = 0; i < history.length; i++) {
     if (history.type[i] !== FAIL || history.pair[i]! < 0) continue;
@@ -119,7 +119,7 @@ function failedWrite({ history, ops }: Evidence, wanted: unknown): number {
   return -1;
 }
 
-function doubleCas(evidence: Evidence, first: number, second: number): Anomaly {
+function doubleCas(evidence: RegisterFacts, first: number, second: number): Anomaly {
   const id = evidence.ops.value[first]!;
   const writer = evidence.chains.writer[evidence.chains.ofValue[id]!]!;
   const once =
@@ -137,7 +137,7 @@ function doubleCas(evidence: Evidence, first: number, second: number): Anomaly {
   );
 }
 
-function casCycle(evidence: Evidence, clusters: readonly number[]): Anomaly {
+function casCycle(evidence: RegisterFacts, clusters: readonly number[]): Anomaly {
   const ops = clusters.map((c) => evidence.chains.writer[c]!);
   const edges = clusters.map((c, i): Edge => {
     const next = ops[(i + 1) % ops.length]!;
@@ -157,13 +157,13 @@ function casCycle(evidence: Evidence, clusters: readonly number[]): Anomaly {
 }
 
 /** The compare-and-sets that lead from cluster `from` of a chain to a later one. */
-function linksBetween({ chains }: Evidence, from: number, to: number): number[] {
+function linksBetween({ chains }: RegisterFacts, from: number, to: number): number[] {
   const links: number[] = [];
   for (let c = to; c !== from; c = chains.previous[c]!) links.push(chains.writer[c]!);
   return links.reverse();
 }
 
-function chainOrder(evidence: Evidence, { early, from, late, to }: ChainOrder): Anomaly {
+function chainOrder(evidence: RegisterFacts, { early, from, late, to }: ChainOrder): Anomaly {
   const { chains } = evidence;
   const links = linksBetween(evidence, to, from);
   const old = value(evidence, chains.value[to]!);
@@ -182,7 +182,7 @@ function chainOrder(evidence: Evidence, { early, from, late, to }: ChainOrder): 
   );
 }
 
-function overlap(evidence: Evidence, x: Zone, y: Zone): Anomaly {
+function overlap(evidence: RegisterFacts, x: Zone, y: Zone): Anomaly {
   const [old, young] = oldAndYoung(evidence.ops, x, y);
   const shortOld = shortened(evidence, old, young);
   const [fewOld, fewYoung] = minimalEvidence(evidence, shortOld, shortened(evidence, young, shortOld));
@@ -195,7 +195,7 @@ function overlap(evidence: Evidence, x: Zone, y: Zone): Anomaly {
  * Swaps the zones if real time proves that `young` came first. This happens when a correct read overtakes a slow stale
  * read. The counterexample keeps its first and last event, on which finding IDs depend.
  */
-function inWriteOrder(evidence: Evidence, old: Zone, young: Zone): [old: Zone, young: Zone] {
+function inWriteOrder(evidence: RegisterFacts, old: Zone, young: Zone): [old: Zone, young: Zone] {
   const { ops, chains } = evidence;
   if (old.first < 0) return [old, young];
   const { call, ret } = ops;
@@ -209,7 +209,10 @@ function inWriteOrder(evidence: Evidence, old: Zone, young: Zone): [old: Zone, y
 }
 
 /** Returns the two values whose order the violation contradicts, if it involves exactly two. */
-export function returnedValue({ ops, chains }: Evidence, violation: RegisterViolation): Returned | undefined {
+export function returnedValue(
+  { ops, chains }: RegisterFacts,
+  violation: RegisterViolation,
+): Returned | undefined {
   if (violation.kind === 'chain-order')
     return { older: chains.value[violation.to]!, newer: chains.value[chains.next[violation.to]!]! };
   if (violation.kind !== 'overlap') return undefined;
@@ -223,7 +226,7 @@ function oldAndYoung({ call }: RegisterOperations, x: Zone, y: Zone): [old: Zone
 }
 
 /** Narrows the zone to a single cluster, if that is enough to contradict `other`. */
-function shortened({ ops, chains }: Evidence, zone: Zone, other: Zone): Zone {
+function shortened({ ops, chains }: RegisterFacts, zone: Zone, other: Zone): Zone {
   const { firstCluster, lastCluster } = zone;
   if (firstCluster === lastCluster) return zone;
   const first = chains.first[lastCluster]!;
@@ -237,7 +240,7 @@ function shortened({ ops, chains }: Evidence, zone: Zone, other: Zone): Zone {
  * Describes an overlap: the old chain came first, then the young chain, and then `old.last` observed the old
  * chain again.
  */
-function overlapAnomaly(evidence: Evidence, kind: AnomalyName, old: Zone, young: Zone): Anomaly {
+function overlapAnomaly(evidence: RegisterFacts, kind: AnomalyName, old: Zone, young: Zone): Anomaly {
   const before = value(evidence, evidence.chains.value[old.lastCluster]!);
   const after = value(evidence, evidence.chains.value[young.firstCluster]!);
   const stale = evidence.ops.kind[old.last] === READ;
@@ -265,7 +268,7 @@ function overlapAnomaly(evidence: Evidence, kind: AnomalyName, old: Zone, young:
   return anomaly(evidence, kind, proof, text, more);
 }
 
-function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {
+function firstHalf(evidence: RegisterFacts, old: Zone, young: Zone): Phrase {
   const early = value(evidence, evidence.chains.value[old.firstCluster]!);
   const late = value(evidence, evidence.chains.value[young.lastCluster]!);
   if (old.first < 0) {
@@ -274,7 +277,7 @@ function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {
   return phrase`${describe(evidence, old.first)} completed before ${describe(evidence, young.last)} began, so the value ${late} is newer than ${early}.`;
 }
 
-function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): number[] {
+function chainLinks(evidence: RegisterFacts, { firstCluster, lastCluster }: Zone): number[] {
   const { chains } = evidence;
   for (let c = firstCluster; c >= 0; c = chains.next[c]!) {
     if (c === lastCluster) return linksBetween(evidence, firstCluster, lastCluster);
@@ -282,7 +285,7 @@ function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): nu
   return linksBetween(evidence, lastCluster, firstCluster);
 }
 
-function linkSentence(evidence: Evidence, links: readonly number[]): Phrase {
+function linkSentence(evidence: RegisterFacts, links: readonly number[]): Phrase {
   return phrase`But ${joined(
     links.map(
       (op) =>
@@ -293,7 +296,7 @@ function linkSentence(evidence: Evidence, links: readonly number[]): Phrase {
 }
 
 /** Describes the writers of values that the counterexample only reads, and adds them to `proof`. */
-function writers(evidence: Evidence, zones: readonly Zone[], proof: number[]): Phrase[] {
+function writers(evidence: RegisterFacts, zones: readonly Zone[], proof: number[]): Phrase[] {
   const named: Phrase[] = [];
   for (const { firstCluster, lastCluster } of zones) {
     for (const cluster of new Set([firstCluster, lastCluster])) {
@@ -308,7 +311,7 @@ function writers(evidence: Evidence, zones: readonly Zone[], proof: number[]): P
   return named;
 }
 
-function coveredCas(evidence: Evidence, { failed, before, after }: Covered): Anomaly {
+function coveredCas(evidence: RegisterFacts, { failed, before, after }: Covered): Anomaly {
   const [blamed, ...earlier] = failed as [number, ...number[]];
   const expected = value(evidence, evidence.ops.value[blamed]!);
   const since =

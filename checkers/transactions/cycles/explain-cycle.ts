@@ -1,6 +1,6 @@
 import type { Key } from '../../../histories/op.ts';
 import type { Edge } from '../../checker.ts';
-import type { Evidence } from '../../findings.ts';
+import type { AnomalyDetails } from '../../findings.ts';
 import { joined, type Phrase, phrase, type Words } from '../../history/phrase.ts';
 import { COMMIT, REALTIME, RW, SESSION, WR, WW } from '../graph/graph.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
@@ -31,7 +31,7 @@ export interface Reasons {
 }
 
 /** A counterexample with its explanation. */
-export interface ExplainedCounterexample extends Evidence {
+export interface ExplainedCounterexample extends AnomalyDetails {
   readonly message: Words;
   /** Event indices of the transactions that prove it. */
   readonly ops: readonly number[];

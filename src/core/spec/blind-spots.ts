@@ -15,7 +15,7 @@ import type { TestSpec } from './test-spec.ts';
 export type Reached = Readonly<Record<string, boolean>>;
 
 /** One run's contribution to the blind spots of its test, as plain data. A blind spot is something that a passing run did not verify. */
-export interface Evidence {
+export interface RunBlindSpots {
   /** Blind spots of this run. */
   readonly doubts?: readonly string[] | undefined;
   /** A doubt that is a gap counts only if no run of the test closes it. */
@@ -37,7 +37,7 @@ export interface Evidence {
  * Extracts the evidence from a run's verdicts, omitting empty fields. A run with a violation has no blind spots,
  * but the goals that it reached still count.
  */
-export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
+export function evidenceOf(verdicts: readonly Verdict[]): RunBlindSpots {
   const passes = verdicts.some(({ valid }) => valid === false) ? [] : verdicts;
   const doubts = runBlindSpots(verdicts);
   const reached: Reached = Object.assign({}, ...verdicts.map((verdict) => verdict.reached));
@@ -116,7 +116,7 @@ export class BlindSpots<Run> {
   private runs = 0;
 
   add(
-    { doubts = [], gaps = {}, reached = {}, names, accepted = [], limits = [], excused = [] }: Evidence,
+    { doubts = [], gaps = {}, reached = {}, names, accepted = [], limits = [], excused = [] }: RunBlindSpots,
     run: Run,
   ): void {
     // Campaigns of earlier releases stored no names.

@@ -15,7 +15,7 @@ import { eventOf, violationTime } from '../violation-time.ts';
 import type { Candidate } from './entry.ts';
 
 /** The parts of a timeline that depend on the kind of violation. */
-export interface Evidence {
+export interface TimelineParts {
   readonly entries: readonly Candidate[];
   /** The moments near which the cause probably lies. */
   readonly focus: readonly Nanos[];
@@ -36,7 +36,7 @@ export function nodeOf(anomaly: Anomaly, history: History): string | undefined {
   return event === undefined ? undefined : history.node(event);
 }
 
-export function evidenceOf(anomaly: Anomaly, history: History): Evidence {
+export function evidenceOf(anomaly: Anomaly, history: History): TimelineParts {
   const { observations, kind } = anomaly;
   if (observations !== undefined) {
     const entries = observations.map(({ node, time, text }) => entryAt(time, `${node} ${text}`));
@@ -61,7 +61,7 @@ export function evidenceOf(anomaly: Anomaly, history: History): Evidence {
 }
 
 /** A node is found stuck minutes after the cause, so the focus is on its last success. */
-function ofStuckNode(anomaly: Anomaly, history: History): Evidence {
+function ofStuckNode(anomaly: Anomaly, history: History): TimelineParts {
   const node = nodeOf(anomaly, history);
   const isSuccess = (i: number) => history.type[i] === OK && history.process[i] !== NEMESIS;
   // If only some kinds of operations fail, the counterexample begins with their last success.
@@ -81,7 +81,7 @@ function ofStuckNode(anomaly: Anomaly, history: History): Evidence {
   return { entries: success ? [success, found] : [found], focus: [success?.time ?? 0], suspects };
 }
 
-function ofOperations(anomaly: Anomaly, history: History): Omit<Evidence, 'suspects'> {
+function ofOperations(anomaly: Anomaly, history: History): Omit<TimelineParts, 'suspects'> {
   const rowsOf = (events: readonly number[]) => {
     const rows = events.filter((i) => history.process[i] !== NEMESIS).map((i) => rowAround(history, i));
     return [...new Map(rows.map((row) => [row.first, row])).values()].sort((a, b) => timeOf(a) - timeOf(b));
