@@ -66,7 +66,9 @@ export function differences(bug: Signature, { frame, faults, settings, files }: 
     !bug.files.some((needed) => files.some((lost) => isSamePattern(needed, lost)));
   return [
     ...(differ(bug.frame, frame) ? [`crashes in ${bug.frame}`] : []),
-    ...(bug.needs && faults && !hasClass(faults, bug.needs) ? [`needs ${bug.needs}`] : []),
+    ...(bug.needs && faults && !hasClass(faults, bug.needs)
+      ? [`needs a fault of the class ${bug.needs}`]
+      : []),
     ...missing.map((name) => `needs the setting ${name}`),
     ...(hasLostOthers ? [`loses ${bug.files!.join(', ') || 'no file'}`] : []),
   ];

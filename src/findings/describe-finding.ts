@@ -168,9 +168,7 @@ function factsOf(sightings: readonly Seen[]): Facts {
     needs: [...early, ...(observed.trigger === undefined ? [] : [observed.trigger]), ...settings],
     ...(needs !== undefined && dependsOnFaults(cause) && { faultClass: needs }),
     ...(settings.length > 0 && { settings }),
-    ...(needs !== undefined &&
-      !dependsOnFaults(cause) &&
-      !smallest?.isInconclusive && { mildestClass: mildestClassIn(sources) }),
+    ...(needs !== undefined && !dependsOnFaults(cause) && { mildestClass: mildestClassIn(sources) }),
     ...(files && { neededFiles: files }),
     ...(smallest && (files ?? cause.files) && { files: files ?? cause.files }),
     isReduced: (smallest !== undefined && reduction === undefined) || observed.trigger !== undefined,

@@ -72,7 +72,7 @@ export interface Finding {
   readonly needs: readonly string[];
   /** The class of faults that is part of its identity, once a reduction or the known-findings file has established it. */
   readonly faultClass?: FaultClass | undefined;
-  /** The mildest class of faults that has shown it, if that is no part of its identity and a conclusive reduction has looked for it. */
+  /** The mildest class of faults that has shown it, if that is no part of its identity and a reduction has looked for it. */
   readonly mildestClass?: FaultClass | undefined;
   /** The drawn settings among `needs`. Without a reduction, the names in its entry. */
   readonly settings?: readonly string[] | undefined;

@@ -191,7 +191,7 @@ export class Findings {
     for (const group of [...this.groups.values()].sort((a, b) =>
       isBetterRun(a.fastest, b.fastest) ? -1 : 1,
     )) {
-      const id = this.findingOf(group);
+      const id = this.idOf(group);
       let { count } = group;
       for (const reduction of group.primary ? [] : this.reductionsOf(group.cause)) {
         const { cause, original = group.fastest, system = group.spec.system } = reduction;
@@ -227,7 +227,7 @@ export class Findings {
   /** The findings of a run that was added with these arguments. */
   ofRun(spec: Tested, causes: readonly Cause[], isReplayable = false): Finding[] {
     const ids = causes.map((cause) =>
-      this.findingOf(this.groups.get(this.keyOf(cause, causes, spec, isReplayable))!),
+      this.idOf(this.groups.get(this.keyOf(cause, causes, spec, isReplayable))!),
     );
     return this.all.filter(({ id }) => ids.includes(id));
   }
@@ -236,12 +236,25 @@ export class Findings {
   unseen(subjects: ReadonlySet<string>): Entry[] {
     const seen = new Set(this.all.map(({ id }) => id));
     for (const { cause } of this.groups.values()) {
+      // A failure has the ID of its worst fault, although it may be another bug than the entry with that ID.
+      if (this.known.entry(cause.id)?.needs !== undefined && cause.lost !== undefined) continue;
       for (const id of [cause.id, ...(cause.formerIds ?? [])]) seen.add(id);
       for (const id of this.formerCrashIds.get(cause.id) ?? []) seen.add(id);
     }
     return this.known.entries.filter(
       ({ id, subject }) => !seen.has(id) && (subject === undefined || subjects.has(subject)),
     );
+  }
+
+  /** The finding of a group. If reductions have moved all its runs to other findings, it follows them. */
+  private idOf(group: Group): string {
+    if (group.primary !== undefined) return this.idOf(group.primary);
+    const id = this.findingOf(group);
+    const reductions = this.reductionsOf(group.cause);
+    const ids = reductions.flatMap((one) => (one.cause ? this.known.findingOf(one) : []));
+    const hasMoved =
+      ids.length > 0 && ids.length === reductions.length && ids.length >= group.count && !ids.includes(id);
+    return hasMoved && this.known.entry(id) && group.cause.lost ? ids[0]! : id;
   }
 
   private findingOf({

@@ -92,7 +92,10 @@ export class KnownBugs {
   /** Says which entries a new finding resembles, and how they differ from it. */
   resemblances(cause: Cause, files = cause.lost): string[] {
     return this.accepted(cause).map((bug) => {
-      const [difference = `needs ${bug.needs}`] = differences(bug, { ...signatureOf(cause), files });
+      const fallback = hasAllFiles(bug, files)
+        ? `has the class ${bug.needs}`
+        : `loses only ${bug.files!.join(', ')}`;
+      const [difference = fallback] = differences(bug, { ...signatureOf(cause), files });
       return `${bug.id}, which ${difference}`;
     });
   }

@@ -14,6 +14,12 @@ const BEFORE_CODE = /(\b[Ee]rr(or|no)?|[Cc]ode|\b[Ss]tatus|\bSQLSTATE)"?[\s:=([]
 /** A code such as `E1234` or `ORA-00600`. */
 const NAMED_CODE = /^[A-Z]{1,6}-?\d{3,6}$/;
 
+/** The text around a number that says where or when an error was logged, as in `db.go:12`, `[4711]`, `106:M` and `12 Jan`. */
+const INCIDENTAL = {
+  before: /(\S:|\b(line|pid|tid|thread|process|goroutine)[ =]|(^|[\s\]])\[)$/i,
+  after: /^(:\S| (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b)/,
+};
+
 /** Returns an error's first line without directories, and with `#` for each word that has a digit. */
 export function normalized(error: string): string {
   return masked(error, () => false);
@@ -24,11 +30,13 @@ export function withCodes(error: string): string {
   return masked(error, isCode);
 }
 
-/** Like `withCodes`, but also keeps the integers that are no source positions. */
+/** Like `withCodes`, but also keeps the integers that are no source positions, process IDs or days. */
 export function withNumbers(error: string): string {
   return masked(
     error,
-    (word, before) => isCode(word, before) || (/^\d{1,9}$/.test(word) && !/(\S:|\bline )$/.test(before)),
+    (word, before, after) =>
+      isCode(word, before) ||
+      (/^(0|[1-9]\d{0,8})$/.test(word) && !INCIDENTAL.before.test(before) && !INCIDENTAL.after.test(after)),
   );
 }
 
@@ -43,7 +51,7 @@ function isCode(word: string, before: string): boolean {
 }
 
 /** A sequence of numbers, such as a timestamp, is always masked as a whole. */
-function masked(error: string, keeps: (word: string, before: string) => boolean): string {
+function masked(error: string, keeps: (word: string, before: string, after: string) => boolean): string {
   const words: string[] = [];
   const marked = firstLine(error)
     .slice(0, 2 * MAX_LENGTH)
@@ -58,7 +66,7 @@ function masked(error: string, keeps: (word: string, before: string) => boolean)
     .replace(/#([#\s,:]*#)?/g, (sequence, _, at: number) => {
       const own = words.slice(next, (next += sequence.split('#').length - 1));
       const word = own[0]!;
-      return own.length === 1 && keeps(word, marked.slice(0, at)) ? word : '#';
+      return own.length === 1 && keeps(word, marked.slice(0, at), marked.slice(at + 1)) ? word : '#';
     })
     .slice(0, MAX_LENGTH);
 }

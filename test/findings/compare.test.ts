@@ -38,6 +38,7 @@ test.each([
 test.each([
   ['fatal: internal error 34437.', 'fatal: internal error 34437', 'fatal: internal error 34437'],
   ['write failed, errno=28, page 7', 'write failed, errno=28, page #', 'write failed, errno=28, page 7'],
+  ['106:M 12 Jan [77] check 4', '#:M # Jan [#] check #', '#:M # Jan [#] check 4'],
   ['ORA-00600 in block 0x7f', 'ORA-00600 in block #', 'ORA-00600 in block #'],
   ['F0110 12:00:01.5 77 check 4 failed', '# check # failed', '# check 4 failed'],
   ['ERROR 4711 at /src/db.go:12, line 3', 'ERROR # at db.go:#, line #', 'ERROR 4711 at db.go:#, line #'],

@@ -285,6 +285,12 @@ describe('grouping', () => {
     expect(statuses(findings)).toEqual(['known lost 2', 'new lost 1']);
   });
 
+  test('an entry is not seen if its only failure was another bug', () => {
+    const findings = findingsOf([both], [entryFor('lost data', 'delay')]);
+    reduceTo(findings, both, killed, 'crash');
+    expect([statuses(findings), findings.unseen(new Set()).length]).toEqual([['new lost 1'], 1]);
+  });
+
   test.each([
     [true, ['known lost 2']],
     [undefined, ['new lost 2']],
