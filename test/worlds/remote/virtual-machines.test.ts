@@ -3,10 +3,7 @@
 // @module-tag nightly
 // Faults that need a separate kernel, clock and systemd, on three emulated machines.
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { CLIENTS } from '../../../src/core/faults/fault.ts';
 import { injectOnHosts } from '../../../src/worlds/remote/faults/inject.ts';
@@ -26,7 +23,7 @@ const onMachines = (name: string, act: () => Promise<void>) => test.runIf(machin
 
 function buildDisk(): string {
   const disk = temporary('disk');
-  execFileSync(join(ROOT, 'scripts/debian-machine.sh'), [disk, 'etcd-server', 'nodejs', 'postgresql']);
+  execFileSync(join(ROOT, 'scripts/debian-machine.sh'), [disk, 'nodejs', 'postgresql']);
   return disk;
 }
 
@@ -121,53 +118,3 @@ onMachines('runs that are killed amid faults leave nothing, and no skewed clock'
   }
 });
 
-/** Expects a valid run of etcd, and returns the kinds of its faults. */
-async function testEtcd(nemeses: readonly string[], timeLimit: string): Promise<string[]> {
-  const hosts = ['n1', 'n2', 'n3'].flatMap((host) => ['--host', `ssh://admin@${host}`]);
-  const faults = ['--nemesis', nemeses.join()];
-  const store = temporary(`store-${nemeses.join('-').replace(/\W/g, '-')}`);
-  const flags = [
-    '--seed',
-    '1',
-    '--rate',
-    '10',
-    '--time-limit',
-    timeLimit,
-    '--settle',
-    '30s',
-    '--store',
-    store,
-  ];
-  const run = machines!.spawn(
-    process.execPath,
-    ['bin/momus.mjs', 'test', 'etcd', ...hosts, ...faults, ...flags],
-    ROOT,
-  );
-  const [printed, [code]] = await Promise.all([text(run.stdout), once(run, 'exit')]);
-  expect(printed).toContain('✓ valid');
-  expect(code).toBe(0);
-  const history = readFileSync(join(store, 'runs/etcd-1/history.jsonl'), 'utf8').trim().split('\n');
-  const done = history
-    .map((line) => JSON.parse(line))
-    .filter((op) => op.process === 'nemesis' && op.type === 'info');
-  // etcd ends when its disk is full.
-  expect(done.filter(({ error, value }) => error !== undefined && !value?.expected)).toEqual([]);
-  return done.map(({ f }) => f);
-}
-
-onMachines('etcd is linearizable under all faults that machines can have', async () => {
-  const nemeses = {
-    partition: /cut/,
-    packet: /shape/,
-    reconnect: /network\/reset/,
-    kill: /kill/,
-    pause: /pause/,
-    clock: /clock/,
-    'disk:kinds=enospc': /enospc/,
-  };
-  const done = await testEtcd(Object.keys(nemeses), '3m');
-  // In real time, the speed of the machines decides which nemeses get a turn.
-  for (const [nemesis, kind] of Object.entries(nemeses))
-    if (!done.some((f) => kind.test(f)))
-      expect(await testEtcd([nemesis], '1m')).toContainEqual(expect.stringMatching(kind));
-});

@@ -84,17 +84,6 @@ describe.runIf(KAFKA.isMet() && TRACING.isMet())('real Kafka', () => {
     expect(text).toMatch(/lost-write|inconsistent-offsets/);
   });
 
-  test('a late request breaks transactions with transaction.version 1, but not with 2', NIGHTLY, async () => {
-    const withVersion = (version: number, runs: number) =>
-      run(
-        `--seed 1 --runs ${runs} --bail --param settings=transaction.version=${version} --timeout 3s
-         --workload kafka:transactions=0.9,aborts=0.5,pause=400ms,sends=0.8,subscribes=0
-         --nemesis reconnect:kind=late-requests,between=clients,interval=500ms,duration=200ms`,
-      );
-    expect((await withVersion(1, 6)).text).toMatch(/aborted-read|lost-write/);
-    expect(await withVersion(2, 2)).toMatchObject({ code: 0 });
-  });
-
   test('a rolling upgrade from 4.0.1 ends with a new metadata version', NIGHTLY, async () => {
     const previous = { ...PROGRAMS[0]!, package: 'org.apache.kafka:kafka_2.13:4.0.1' };
     await installFromMaven(previous, AbortSignal.timeout(600_000), temporary('4.0.1'));

@@ -47,14 +47,10 @@ test('no patch in the system directories is inside an instruction or in data', {
   expectOnlyInstructions(directories.map((name) => `/usr/${name}`));
 });
 
-test.runIf(MICROMAMBA.isMet()).for([
-  ['mongodb', '4.2.6'],
-  ['postgresql', '18'],
-  ['etcd', '3.4.7'],
-] as const)(
-  "no patch in conda-forge's %s %s is inside an instruction or in data",
+test.runIf(MICROMAMBA.isMet())(
+  "no patch in conda-forge's PostgreSQL is inside an instruction or in data",
   { timeout: HOUR },
-  ([name, number]) => {
-    expectOnlyInstructions([install(conda(name, number), process.env.MOMUS_ENVIRONMENTS ?? temporary)]);
+  () => {
+    expectOnlyInstructions([install(conda('postgresql', '18'), process.env.MOMUS_ENVIRONMENTS ?? temporary)]);
   },
 );

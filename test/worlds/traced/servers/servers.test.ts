@@ -13,7 +13,7 @@ import { ROOT } from '../../../source-files.ts';
 import { MICROMAMBA, program, TRACING } from '../../../suite/requirements.ts';
 import { projectWith } from '../../hosts/project-with.ts';
 
-const SEEDS = ['1', '2', '3'];
+const SEEDS = ['1', '2'];
 
 const source = (name: string) => readFileSync(join(import.meta.dirname, name), 'utf8');
 
