@@ -37,14 +37,14 @@ const anyOf = (places: readonly string[]) => `\\[(${places.join('|')})\\]`;
 
 /** The arguments of `node` with which each runner runs the tests of some places. */
 export const RUNNERS = {
-  momus: (places, world) =>
-    (places === ALL ? [[]] : places.map((place) => ['-t', `[${place}]`])).map((chosen) => [
-      ...[MOMUS, 'test', FILE, '--no-report', '--threads', '1', ...chosen],
-      ...(world === undefined ? [] : ['--world', world]),
-    ]),
-  vitest: (places) => [[join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', FILE, '-t', anyOf(places)]],
-  'node:test': (places) => [['--test', `--test-name-pattern=${anyOf(places)}`, FILE]],
-} satisfies Record<string, (places: readonly string[], world: string | undefined) => string[][]>;
+  momus: (places, world) => [
+    ...[MOMUS, 'test', FILE, '--no-report', '--threads', '1'],
+    ...(places === ALL ? [] : ['-t', 'in any world']),
+    ...(world === undefined ? [] : ['--world', world]),
+  ],
+  vitest: (places) => [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', FILE, '-t', anyOf(places)],
+  'node:test': (places) => ['--test', `--test-name-pattern=${anyOf(places)}`, FILE],
+} satisfies Record<string, (places: readonly string[], world: string | undefined) => string[]>;
 
 /** A copy of the project, with Momus and vitest installed. */
 export function newProject(): string {
@@ -98,17 +98,13 @@ export async function expectAllReported(
   const folder = newProject();
   const named = world === 'default' ? undefined : world;
   const places = PLACES[world];
-  let output = '';
-  for (const args of RUNNERS[runner](places, named)) {
-    const { exitCode, all } = await nodeIn(folder, args, { MOMUS_WORLD: named });
-    output += all;
-    expect(exitCode, all).toBe(1);
-  }
+  const { exitCode, all } = await nodeIn(folder, RUNNERS[runner](places, named), { MOMUS_WORLD: named });
+  expect(exitCode, all).toBe(1);
   const reported = reportedIn(folder);
   const wanted = places.flatMap((place) => waysIn(place).map((way) => `${way}@${place}`));
   expect(
     wanted.filter((mark) => !reported.includes(mark)),
-    output.slice(-3_000),
+    all.slice(-3_000),
   ).toEqual([]);
 }
 

@@ -21,4 +21,5 @@ for (const place of ['child', 'child-without-environment', 'grandchild', 'cluste
   PLACES[place] = ({ host }) => host('a').run('parent.mjs', place);
 
 // The running world starts no programs, so only the first six apply there.
-for (const [place, run] of Object.entries(PLACES)) test(`[${place}]`, (tools) => run(tools, place));
+for (const [i, [place, run]] of Object.entries(PLACES).entries())
+  test(`[${place}]${i < 6 ? ' in any world' : ''}`, (tools) => run(tools, place));

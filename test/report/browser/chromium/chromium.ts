@@ -19,10 +19,10 @@ export interface Opened {
 }
 
 export async function launch(): Promise<Browser> {
-  // Root has no sandbox, and the small shared memory of containers is not enough.
+  // Root has no sandbox, the small shared memory of containers is not enough, and an emulated GPU is slower than none.
   return chromium.launch({
     executablePath: executablePath!,
-    args: ['--no-sandbox', '--disable-dev-shm-usage'],
+    args: ['--no-sandbox', '--disable-dev-shm-usage', '--disable-gpu', '--disable-software-rasterizer'],
   });
 }
 
