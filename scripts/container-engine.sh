@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # A container engine for tests, and some images, from Debian's packages alone: no registry and no systemd, and the machine's own network and
 # firewall stay as they are, because the engine lives in a network namespace. As root.
-#   container-engine.sh up      starts it and makes images of the machine's own programs: postgres:15, redis:7, node:26, python:3, nginx:1, haproxy:2,
-#                               mosquitto:2, prometheus:2, node-exporter:1, and node-with-postgres:26, in which Momus itself can run
+#   container-engine.sh up      starts it and makes images of the machine's own programs: node:26, redis:7, postgres:15, and
+#                               node-with-postgres:26, in which Momus itself can run
+#   container-engine.sh stacks  adds the images of the stacks: python:3, nginx:1, haproxy:2, mosquitto:2, prometheus:2, node-exporter:1
 #   container-engine.sh down    ends it and takes everything away
 # DOCKER_HOST is then unix:///run/momus-engine/docker.sock
 set -euo pipefail
@@ -77,6 +78,25 @@ images() {
   add /usr/bin/redis-server /usr/bin/redis-cli
   end redis:7 'WORKDIR /data' 'VOLUME /data' 'EXPOSE 6379' 'CMD ["redis-server","--bind","0.0.0.0","--protected-mode","no"]'
   begin
+  local bin=/usr/lib/postgresql/15/bin
+  # Just-in-time compilation alone would bring 110 MB.
+  add $bin/{postgres,initdb,pg_ctl,psql,pg_isready,pg_dump,pg_dumpall,createdb} /usr/bin/setpriv $(ls /usr/lib/postgresql/15/lib/*.so | grep -v -e llvmjit -e plperl -e plpython -e pltcl)
+  tar -C / -c usr/share/postgresql/15 usr/share/zoneinfo | tar -C "$root" -x
+  cp "$(dirname "$0")/postgres-entrypoint.sh" "$root/usr/bin/docker-entrypoint.sh"
+  keep postgres:15 'ENV PGDATA=/var/lib/postgresql/data' "ENV PATH=$bin:/usr/sbin:/usr/bin:/sbin:/bin" \
+    'VOLUME /var/lib/postgresql/data' 'EXPOSE 5432' 'ENTRYPOINT ["docker-entrypoint.sh"]' 'CMD ["postgres"]'
+  # The same files, with Node, npm and the tools of the linux world. Its engine reaches no packages, so it has all of them from the start.
+  rm -f "$root"/usr/bin/{sh,ip,mount,umount,unshare,nsenter,cp,chroot}
+  add "$node" /usr/bin/{sh,ip,mount,umount,unshare,nsenter,cp} /usr/sbin/{chroot,pivot_root}
+  [ "$node" = /usr/bin/node ] || ln -sf "$node" "$root/usr/bin/node"
+  cp -r "$(dirname "$(readlink -f "$(command -v npm)")")/.." "$root/usr/lib/npm"
+  ln -s /usr/lib/npm/bin/npm-cli.js "$root/usr/bin/npm"
+  ln -s /usr/lib/npm/bin/npx-cli.js "$root/usr/bin/npx"
+  end node-with-postgres:26 'CMD ["node"]'
+}
+
+stack_images() {
+  begin
   add /usr/sbin/nginx
   mkdir -p "$root"/var/log/nginx "$root"/var/lib/nginx "$root"/usr/share/nginx
   tar -C / -c etc/nginx/mime.types | tar -C "$root" -x
@@ -109,22 +129,6 @@ images() {
   tar -C / -c --exclude=__pycache__ --exclude=test --exclude=idlelib --exclude=lib2to3 --exclude='config-*' usr/lib/"$(basename "$python")" \
     usr/lib/python3/dist-packages/{psycopg2,redis,packaging,async_timeout} | tar -C "$root" -x
   end python:3 'CMD ["python3"]'
-  begin
-  local bin=/usr/lib/postgresql/15/bin
-  # Just-in-time compilation alone would bring 110 MB.
-  add $bin/{postgres,initdb,pg_ctl,psql,pg_isready,pg_dump,pg_dumpall,createdb} /usr/bin/setpriv $(ls /usr/lib/postgresql/15/lib/*.so | grep -v -e llvmjit -e plperl -e plpython -e pltcl)
-  tar -C / -c usr/share/postgresql/15 usr/share/zoneinfo | tar -C "$root" -x
-  cp "$(dirname "$0")/postgres-entrypoint.sh" "$root/usr/bin/docker-entrypoint.sh"
-  keep postgres:15 'ENV PGDATA=/var/lib/postgresql/data' "ENV PATH=$bin:/usr/sbin:/usr/bin:/sbin:/bin" \
-    'VOLUME /var/lib/postgresql/data' 'EXPOSE 5432' 'ENTRYPOINT ["docker-entrypoint.sh"]' 'CMD ["postgres"]'
-  # The same files, with Node, npm and the tools of the linux world. Its engine reaches no packages, so it has all of them from the start.
-  rm -f "$root"/usr/bin/{sh,ip,mount,umount,unshare,nsenter,cp,chroot}
-  add "$node" /usr/bin/{sh,ip,mount,umount,unshare,nsenter,cp} /usr/sbin/{chroot,pivot_root}
-  [ "$node" = /usr/bin/node ] || ln -sf "$node" "$root/usr/bin/node"
-  cp -r "$(dirname "$(readlink -f "$(command -v npm)")")/.." "$root/usr/lib/npm"
-  ln -s /usr/lib/npm/bin/npm-cli.js "$root/usr/bin/npm"
-  ln -s /usr/lib/npm/bin/npx-cli.js "$root/usr/bin/npx"
-  end node-with-postgres:26 'CMD ["node"]'
 }
 
 down() {
@@ -142,6 +146,7 @@ down() {
 
 case ${1:-} in
   up) "$(dirname "$0")/test-packages.sh" check containers && down && engine && images ;;
+  stacks) stack_images ;;
   down) down ;;
-  *) sed -n 2,7p "$0"; exit 2 ;;
+  *) sed -n 2,8p "$0"; exit 2 ;;
 esac

@@ -15,7 +15,7 @@ const BUGS: Readonly<Record<string, Anomaly>> = {
   'tinybase.fails.mjs': { kind: 'failed', text: 'deep-equal' },
 };
 /** The nightly tier runs the other files. */
-const ON_COMMIT = ['bullmq.test.mjs', 'express.test.mjs'];
+const ON_COMMIT = ['bullmq.test.mjs', 'express.test.mjs', 'ws.test.mjs'];
 let project: Project;
 
 beforeAll(async () => {

@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../source-files.ts';
 import { CONTAINERS } from '../../suite/requirements.ts';
 import { type Project, pinned, projects, TARBALL, wordsOf } from '../project.ts';
-import { addShop, ENGINE, hasLinuxWorld, useContainerEngine } from './setup.ts';
+import { addShop, ENGINE, hasLinuxWorld, script, useContainerEngine } from './setup.ts';
 
 const { empty, installed } = projects();
 
@@ -44,17 +44,21 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     });
   });
 
-  for (const name of ['wiki', 'queue', 'balancer', 'metrics', 'broker'])
-    test(`the ${name} stack passes its test`, { tags: ['nightly'] }, async () => {
-      await project.momus(`test ./stacks/${name}/${name}.test.mjs --no-report`);
+  describe('with further images', { tags: ['nightly'] }, () => {
+    beforeAll(async () => {
+      await project.run([script('container-engine.sh'), 'stacks']);
     });
 
-  test('the test that `momus init compose.yaml` writes passes on a correct stack', {
-    tags: ['nightly'],
-  }, async () => {
-    const stack = project.subdirectory('stacks/balancer');
-    await stack.momus('init compose.yaml');
-    await stack.momus('test ./compose.test.mjs --no-report');
+    for (const name of ['wiki', 'queue', 'balancer', 'metrics', 'broker'])
+      test(`the ${name} stack passes its test`, async () => {
+        await project.momus(`test ./stacks/${name}/${name}.test.mjs --no-report`);
+      });
+
+    test('the test that `momus init compose.yaml` writes passes on a correct stack', async () => {
+      const stack = project.subdirectory('stacks/balancer');
+      await stack.momus('init compose.yaml');
+      await stack.momus('test ./compose.test.mjs --no-report');
+    });
   });
 
   test('faults reach containers that already run', async () => {
@@ -73,9 +77,7 @@ describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', (
     await project.run('docker rm --force shop-a shop-b');
   });
 
-  test('Momus starts itself in a container, as on macOS, and SIGKILL leaves no container', {
-    tags: ['nightly'],
-  }, async () => {
+  test('Momus starts itself in a container, as on macOS, and SIGKILL leaves no container', async () => {
     const wallet = empty().with({ ...ENGINE, MOMUS_CONTAINER: 'as-needed' });
     wallet.copy('test/e2e/wallet', '.');
     wallet.write('package.json', '{ "momus": { "container": { "image": "node-with-postgres:26" } } }');

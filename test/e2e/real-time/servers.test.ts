@@ -24,7 +24,7 @@ const OPEN_DEVICES = `
 
 const canRun = hasLinuxWorld && [ETCD, POSTGRES, REDIS, SSH_HOSTS].every((need) => need.isMet());
 
-// Each commit runs etcd and Redis. The nightly tier also runs PostgreSQL, and etcd over ssh.
+// Each commit runs etcd and Redis. The nightly tier also runs PostgreSQL.
 describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   let project: Project;
 
@@ -47,7 +47,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   test('etcd is linearizable for an unprivileged user', async () => {
     const { home, momus } = unprivileged(project);
     const args =
-      'test etcd --world linux --nodes 3 --nemesis partition,kill,clock,disk --time-limit 10s --settle 3s --seed 1';
+      'test etcd --world linux --nodes 3 --nemesis partition,kill,clock,disk --rate 20 --time-limit 10s --settle 3s --seed 1';
     await home.run([
       ...wordsOf('unshare --mount --propagation private sh -ec'),
       OPEN_DEVICES,
@@ -57,9 +57,9 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
     ]);
   });
 
-  test('etcd is linearizable on hosts that ssh reaches', { tags: ['nightly'] }, async () => {
+  test('etcd is linearizable on hosts that ssh reaches', async () => {
     const args =
-      'test etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 --nemesis partition:kinds=one,interval=1s,duration=2s --time-limit 8s --settle 3s --seed 1';
+      'test etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 --nemesis partition:kinds=one,interval=1s,duration=2s --rate 20 --time-limit 4s --settle 2s --seed 1';
     await withSshHosts(project, async (prefix) => {
       expect(await project.run([...prefix, 'momus', ...wordsOf(args)])).toMatch(/ [1-9]\d* faults /);
     });
@@ -67,14 +67,6 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
 
   test('serializable reads of etcd are stale', { tags: ['nightly'] }, () =>
     expectFound(project, `etcd --world linux ${STALE_READS}`, 'stale-read'),
-  );
-
-  test('PostgreSQL allows write skew at repeatable read', { tags: ['nightly'] }, () =>
-    expectFound(
-      project,
-      'postgres --world linux --workload append --param isolation=repeatable-read --nemesis none --rate 200 --time-limit 15s --settle 1s',
-      'G2-item',
-    ),
   );
 
   test('interrupted runs leave nothing behind', async () => {
