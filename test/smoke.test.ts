@@ -9,7 +9,10 @@ import { whyNoVirtualTime } from '../src/worlds/traced/support.ts';
 import { momus } from './cli/momus.ts';
 import { functionTests, testsWith } from './smoke.ts';
 import { projectWith } from './worlds/hosts/project-with.ts';
+import { keepProjects } from './worlds/node/project.ts';
 import { runNodes } from './worlds/stdio/run-nodes.ts';
+
+keepProjects();
 
 /** The linux world needs other programs, so its test is in smoke-linux.test.ts. */
 const SMOKE: Readonly<Record<Exclude<WorldKind, 'linux'>, (context: TestContext) => Promise<void>>> = {

@@ -18,12 +18,15 @@ import { storedRun } from '../../src/run/page/stored-run.ts';
 import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { Store } from '../../src/store/store.ts';
+import { keepThreads } from '../cli/keep-threads.ts';
 import { momus, momusWithPages } from '../cli/momus.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
 import { keepWarm, momusAt } from '../suite/warm-commands.ts';
 import { copyOf, RELEASES, STORES } from './copy-of.ts';
 import { shapeOf } from './shape-of.ts';
+
+keepThreads();
 
 const FAILED = 'raft-stale-leader-read-3';
 

@@ -47,7 +47,8 @@ function runWith(newClient: string) {
 const shell = (script: string) => `programClient(${JSON.stringify(['sh', '-c', script])})`;
 
 describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))('Redis', () => {
-  test('a driver in Python passes, and replays', () => expectValidAndDeterministic(join(examples(), 'redis.mjs')));
+  test('a driver in Python passes, and replays', () =>
+    expectValidAndDeterministic(join(examples(), 'redis.mjs')));
 
   test('a driver in Go passes, and replays', { tags: ['nightly'] }, async () => {
     const cwd = examples();

@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { removeTree } from '../../../src/core/runtime/remove.ts';
+import { keepThreads } from '../../cli/keep-threads.ts';
 import { momus } from '../../cli/momus.ts';
+
+keepThreads();
 
 const SYSTEM = join(import.meta.dirname, 'system.mjs');
 const directory = mkdtempSync(join(tmpdir(), 'momus-compare-'));

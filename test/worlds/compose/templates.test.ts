@@ -5,8 +5,10 @@ import { expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { momus } from '../../cli/momus.ts';
 import { GCC } from '../../suite/requirements.ts';
-import { project } from '../node/project.ts';
+import { keepProjects, project } from '../node/project.ts';
 import { loadBox } from './box.ts';
+
+keepProjects();
 
 const can = (await whyNoVirtualTime()) === undefined && GCC.isMet();
 

@@ -16,7 +16,19 @@ describe.skipIf(unsupported !== undefined)(`a report of real processes (${unsupp
   test('shows what the run left: operations, faults, packets, logs and who led', REAL, async ({ skip }) => {
     if (NO_BROWSER !== undefined) return skip(NO_BROWSER);
     const store = ['--store', temporary('store')];
-    const size = ['--nodes', '3', '--rate', '20', '--time-limit', '5s', '--settle', '1s', '--seed', '1', '--capture'];
+    const size = [
+      '--nodes',
+      '3',
+      '--rate',
+      '20',
+      '--time-limit',
+      '5s',
+      '--settle',
+      '1s',
+      '--seed',
+      '1',
+      '--capture',
+    ];
     await momusWithPages('test', 'raft', '--world', 'linux', '--nemesis', 'partition', ...size, ...store);
     const file = temporary('report.html');
     const { err } = await momusWithPages('replay', 'raft-1', '--report', file, ...store);

@@ -117,4 +117,3 @@ onMachines('runs that are killed amid faults leave nothing, and no skewed clock'
     expect(hosts.map(clockOf), `seed ${seed}`).toEqual(right);
   }
 });
-

@@ -2,8 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import type { ScriptedFault } from '../../../src/core/spec/script.ts';
 import { TRACING } from '../../suite/requirements.ts';
+import { keepProjects } from '../node/project.ts';
 import { keyValueSystem } from '../node/servers/key-value.ts';
 import { runServers } from '../node/servers/run-servers.ts';
+
+keepProjects();
 
 /** Runs a server beside a shell, whose child runs `child` after a second. The shell then runs `parent`. */
 async function run(

@@ -5,6 +5,9 @@ import { expect, test } from 'vitest';
 import { inProject } from '../../cli/in-project.ts';
 import { GCC, GO, PYTHON, program, RUST, TRACING } from '../../suite/requirements.ts';
 import { projectWith } from '../hosts/project-with.ts';
+import { keepProjects } from '../node/project.ts';
+
+keepProjects();
 
 const LANGUAGES = [
   {
