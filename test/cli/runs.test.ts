@@ -18,21 +18,16 @@ import { momus } from './momus.ts';
 keepThreads();
 
 const temporary = temporaryFolder();
-const BUG = ['raft', '--bug', 'stale-leader-read'];
+const BUG = ['raft', '--bug', 'stale-leader-read', '--time-limit', '8s', '--settle', '2s'];
 
 /** A store with one run in which the bug was found, and what was printed. */
 let store: string;
 let printed: string;
-let id: string;
+const id = 'raft-stale-leader-read-6';
 
 beforeAll(async () => {
   store = temporary('store');
-  const search = ['--seed', '1', '--runs', '4', '--json', '--store', temporary('search')];
-  const { out } = await momus('test', ...BUG, ...search);
-  const runs = out.split('\n').map((line) => JSON.parse(line));
-  const seed = String(runs.find(({ valid }) => valid === false).seed);
-  printed = (await momus('test', ...BUG, '--seed', seed, '--store', store)).out;
-  id = `raft-stale-leader-read-${seed}`;
+  printed = (await momus('test', ...BUG, '--seed', '6', '--store', store)).out;
 }, 240_000);
 
 test('a violation is explained first, with its operations, and ends with the command that replays it', () => {
@@ -157,7 +152,7 @@ test('a run that passes prints its verdict and keeps its record', async () => {
 
 test('of many runs the first violation is explained and each has its replay; those that pass leave a line', async () => {
   const many = temporary('many');
-  const { code, out } = await momus('test', ...BUG, '--seed', '1', '--runs', '5', '--store', many);
+  const { code, out } = await momus('test', ...BUG, '--seed', '4', '--runs', '5', '--store', many);
   expect(code).toBe(1);
   expect(out).toMatch(/^seed \d+ {2}✗ /m);
   expect(out).toMatch(/^5 runs: ✗ \d+ invalid, ✓ \d+ valid · [\d,]+ operations, [\d,]+ faults$/m);

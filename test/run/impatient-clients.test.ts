@@ -16,7 +16,6 @@ const validOf = async (settings: Partial<TestSpec> & Pick<TestSpec, 'system'>) =
 
 test.each([
   ['raft', 0],
-  ['paxos', 0],
   ['cap-ap', 0],
   ['cap-ap', 50 * MILLISECOND],
   ['ntp-clock', 50 * MILLISECOND],

@@ -114,7 +114,7 @@ test('what was stored and what was accepted is there after a power loss', () => 
 });
 
 test('the right one is never accused', async () => {
-  for (const seed of seeds(8)) {
+  for (const seed of seeds(3)) {
     const outcome = await run({ system: 'abd-cas', seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

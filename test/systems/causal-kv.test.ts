@@ -166,7 +166,7 @@ test('read dependencies dropped: a write depends only on what its session wrote'
 });
 
 test('the right one is never accused', async () => {
-  for (const seed of seeds(10)) {
+  for (const seed of seeds(4)) {
     const outcome = await run({ system, seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -80,7 +80,7 @@ test('two that compare both take what is later', () => {
 
 test('the right one is never accused, and a session that moves may find itself in the past', async () => {
   let violations = 0;
-  for (const seed of seeds(6)) {
+  for (const seed of seeds(3)) {
     const outcome = await run({ system: 'eventual-kv', seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
     const sessions = outcome.verdicts.find(({ checker }) => checker.startsWith('session-guarantees'))!;

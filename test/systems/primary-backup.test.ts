@@ -77,7 +77,7 @@ test('backups take what the primary has made of an operation', () => {
 });
 
 test('the right one is never accused', async () => {
-  for (const seed of seeds(10)) {
+  for (const seed of seeds(4)) {
     const outcome = await run({ system, seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

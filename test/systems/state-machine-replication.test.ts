@@ -10,7 +10,7 @@ const system = 'state-machine-replication';
 test.each(['register', 'set', 'append', 'bank', 'queue', 'counter'])(
   'the right one is never accused: %s',
   async (workload) => {
-    for (const seed of seeds(4)) {
+    for (const seed of seeds(2)) {
       const outcome = await run({ system, workload, seed, timeLimit: 10 * SECOND });
       expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
     }

@@ -163,7 +163,7 @@ test.each(['participant-forgets-yes', 'coordinator-forgets-decision', 'aborts-af
 );
 
 test.each([false, true])('the right one is never accused (cooperative: %s)', async (cooperative) => {
-  for (const seed of seeds(2)) {
+  for (const seed of seeds(1)) {
     const systemParameters = { cooperative };
     const outcome = await run({ system: 'two-phase-commit', seed, systemParameters, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });

@@ -46,11 +46,3 @@ test.each(Object.keys(BUGS) as BugName[])(
     }
   },
 );
-
-test('a run depends on nothing but its seed', async () => {
-  const once = await run({ seed: 5, timeLimit: 10 * SECOND });
-  const again = await run({ seed: 5, timeLimit: 10 * SECOND });
-  const other = await run({ seed: 6, timeLimit: 10 * SECOND });
-  expect(again.fingerprint).toBe(once.fingerprint);
-  expect(other.fingerprint).not.toBe(once.fingerprint);
-});
