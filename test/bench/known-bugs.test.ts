@@ -89,7 +89,6 @@ test.runIf(canRun)(
   'a row is found and replays, and a second call resumes',
   { timeout: 1_200_000, tags: ['nightly'] },
   async () => {
-    // With this seed, the campaign's first run shows the bug.
     const [row, seed] = ['10', '1'];
     const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
     onTestFinished(() => rmSync(results, { recursive: true, force: true }));

@@ -41,15 +41,15 @@ export function testPages({ needRoot }: { readonly needRoot: boolean }): void {
   }
 }
 
-/** The examples of the other pages run in the nightly tier. */
-const ON_COMMIT = [README, 'docs/getting-started.md', 'docs/test-a-cluster.md'];
-
-/** Declares the test of a page. `momus` returns the directory of the package that the examples use. */
+/**
+ * Declares the test of a page. `momus` returns the directory of the package that the examples use. Each commit runs only the README,
+ * whose commands the tutorials repeat.
+ */
 export function testPage(page: string, momus: () => string = () => ROOT): void {
   const blocks = blocksIn(textOf(page));
   const needs = [...new Set(blocks.flatMap(needsOf))];
   const name = needs.length === 0 ? page : `${page} (needs ${needs.join(', ')})`;
-  const { tags } = nightlyUnless(ON_COMMIT.includes(page));
+  const { tags } = nightlyUnless(page === README);
   if (needs.includes('root')) tags.push('needs-tun');
   test(name, { timeout: TIMEOUT, tags }, async ({ skip }) => {
     const packages = needs.flatMap((need) => /^npm:(.*)/.exec(need)?.[1] ?? []);

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag e2e
 import { beforeAll, test } from 'vitest';
+import { PYTHON, TRACING } from '../suite/requirements.ts';
 import { type Project, projects } from './project.ts';
 
 const { installed } = projects();
@@ -19,3 +20,16 @@ for (const [kind, args, anomaly] of [
     await project.momus(`init ${kind} --dir ${kind}`);
     await project.violation(`test ./${kind}/${args} --no-report`, anomaly);
   });
+
+test.runIf(TRACING.isMet() && PYTHON.isMet())(
+  'the server that `momus init server` writes loses a write',
+  async () => {
+    await project.momus('init server --dir server');
+    const faults =
+      '--nemesis partition:kinds=leader,interval=200ms,duration=2s --time-limit 1500ms --settle 1s';
+    await project.violation(
+      `test ./server/kv.mjs --workload set ${faults} --rate 10 --recovery 0 --seed 1 --no-report`,
+      'lost',
+    );
+  },
+);
