@@ -60,7 +60,9 @@ test('npm installs it globally', { tags: ['nightly'] }, async () => {
 // npm downloads every development dependency to build it.
 test.runIf(isCheckout)('npm installs it from a Git URL', { tags: ['nightly', 'needs-git'] }, async () => {
   const project = empty();
-  await project.install(`git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`);
+  // The build can outlast the timeout after which `install` starts again.
+  const url = `git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`;
+  await project.run(['npm', 'install', '--no-audit', '--no-fund', url]);
   await expectWorking(project);
 });
 

@@ -61,7 +61,7 @@ describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
     const args =
       'test etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 --nemesis partition:kinds=one,interval=1s,duration=2s --rate 20 --time-limit 4s --settle 2s --seed 1';
     await withSshHosts(project, async (prefix) => {
-      expect(await project.run([...prefix, 'momus', ...wordsOf(args)])).toMatch(/ [1-9]\d* faults /);
+      expect(await project.run([...prefix, 'momus', ...wordsOf(args)])).toMatch(/ [1-9]\d* faults? /);
     });
   });
 
