@@ -7,8 +7,10 @@ test('nobody notices that a server dies', async ({ compose, host, sleep }) => {
     const answer = await fetch('http://balancer/', { signal: AbortSignal.timeout(8000) });
     return `${answer.status} ${await answer.text()}`;
   };
+  const expectBoth = async () =>
+    assert.deepEqual(new Set([await ask(), await ask()]), new Set(['200 app', '200 app-2']));
   await sleep('2 s');
-  assert.deepEqual(new Set([await ask(), await ask()]), new Set(['200 app', '200 app-2']));
+  await expectBoth();
   for (const name of ['app', 'app-2']) {
     await host(name).kill();
     for (let i = 0; i < 10; i++) {
@@ -17,5 +19,6 @@ test('nobody notices that a server dies', async ({ compose, host, sleep }) => {
     }
     await host(name).restart();
     await sleep('3 s');
+    await expectBoth();
   }
 });
