@@ -1,50 +1,15 @@
 // @module-tag slow
-// @module-tag randomized
+// The nightly tier must not load this file: its MongoDB 4.2 is too old for the Node.js driver.
 import { MongoClient, ObjectId } from 'mongodb';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Contents } from '../../../../src/core/protocols/contents.ts';
-import { callOf } from '../../../../src/core/protocols/mongodb/commands.ts';
 import { MONGODB } from '../../../../src/core/protocols/mongodb/mongodb.ts';
-import { encodeCommand } from '../../../../src/core/protocols/mongodb/wire.ts';
 import { temporaryDirectory } from '../../../../src/core/runtime/temporary-directory.ts';
 import { MONGOD, PYMONGO } from '../../../suite/requirements.ts';
-import { testSplitting } from '../decoder-properties.ts';
-import { type Conversation, channelTo, decode, recordingProxy } from '../loopback.ts';
+import { channelTo, decode, recordingProxy } from '../loopback.ts';
 import { runPython, startServer } from '../server-process.ts';
 
 await MONGODB.load!();
-
-test.each([
-  [{ find: 'a' }, 'a', ''],
-  [{ findAndModify: 'a' }, 'a', 'a'],
-  [{ getMore: 1n, collection: 'a' }, 'a', ''],
-  [
-    {
-      aggregate: 'a',
-      pipeline: [{ $lookup: { from: 'b', pipeline: [{ $unionWith: 'c' }] } }, { $out: 'd' }],
-    },
-    'a b c',
-    'd',
-  ],
-  [{ aggregate: 'a', pipeline: [{ $merge: { into: { db: 'x', coll: 'b' } } }] }, 'a b', 'b'],
-  [{ bulkWrite: 1, nsInfo: [{ ns: 'x.a' }] }, 'a', 'a'],
-  [{ mapReduce: 'a' }, 'a *', '*'],
-])('command %$ reads and writes its collections', (command, reads, writes) => {
-  expect([callOf(command).reads.join(' '), callOf(command).writes.join(' ')]).toEqual([reads, writes]);
-});
-
-const FIND: Conversation = [
-  ['client', encodeCommand(0, { find: 'users', filter: { email: 'a@b' }, lsid: { id: 1 }, $db: 'app' })],
-  ['server', encodeCommand(1, { cursor: { firstBatch: [{}] }, ok: 1 })],
-];
-
-test('a call is readable, and its pattern has no values', () => {
-  expect(decode(MONGODB, FIND).calls).toMatchObject([
-    { text: 'users.find {"email":"a@b"}', pattern: 'users.find {"email":"?"}', result: { rows: 1 } },
-  ]);
-});
-
-testSplitting(MONGODB, () => [FIND]);
 
 test.runIf(MONGOD.isMet())(
   'decodes a real driver, and reads a real server',
