@@ -48,11 +48,13 @@ export async function judgeFailure(
 ): Promise<Judgement> {
   const { cause } = failing;
   const suspects = known.filter((bug) => compare(bug, signatureOf(cause)) !== 'other');
+  // Taking away a bug's settings keeps more of the run than sparing its files, which keeps more than taking away its faults.
+  const byFiles = suspects.filter(({ files, settings }) => files?.length && settings.length === 0);
+  const others = suspects.filter((bug) => !byFiles.includes(bug));
   const spared = withSparedFiles(
     trials.script,
-    suspects.flatMap(({ files = [] }) => files),
+    byFiles.flatMap(({ files }) => files!),
   );
-  const others = suspects.filter(({ files }) => !files?.length);
   const rest = withoutSuspects(spared, cause, others);
   const replays = cause.lost?.length && classesIn(rest).includes(POWER_LOSS) ? POWER_LOSS_REPLAYS : 1;
   const isExplained =

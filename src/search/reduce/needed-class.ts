@@ -79,7 +79,9 @@ export async function proveClass(
     let isProof = own !== undefined && hasClass(effectiveFaults(own.cause), faultClass);
     for (const other of milder) {
       const without = await trials.shows(other, attempt);
-      if (isWorse(without, own) || (i === 0 && !isWorse(own, without))) return undefined;
+      // If the power loss took data, a milder bug may have struck beside the one that needs it, so further seeds decide.
+      const isFinal = i === 0 && !(faultClass === POWER_LOSS && own!.cause.lost?.length);
+      if (isWorse(without, own) || (isFinal && !isWorse(own, without))) return undefined;
       isProof &&= isWorse(own, without);
     }
     if (isProof) proofs.push(own!);

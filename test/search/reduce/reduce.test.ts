@@ -151,6 +151,11 @@ test.each<[string, string | undefined, (trial: Trial) => boolean | number]>([
   ['depends on the schedule', undefined, ({ has, attempt }) => has(attempt % 2 === 0 ? 'power' : 'kill')],
   ['needs a power loss', 'power loss', ({ has }) => has('power')],
   [
+    'needs a power loss, although the known bug strikes in its own run',
+    'power loss',
+    ({ has, attempt }) => has('power') || (has('kill') && attempt === 0),
+  ],
+  [
     'needs a power loss, beside the known bug',
     'power loss',
     ({ has, attempt }) => has('power') || (has('kill') && attempt % 2 === 1),
@@ -239,4 +244,12 @@ test.each<[true | undefined, (trial: Trial) => boolean | 'no verdict']>([
 ])('isUndecided is %s unless some replay has a verdict', async (isUndecided, bug) => {
   const result = await reduced(['cut'], bug, { known: ['delay'] });
   expect([result.cause, result.isUndecided]).toEqual([undefined, isUndecided]);
+});
+
+test('a known loss that needs a setting does not hide the loss of the same file without that setting', async () => {
+  const options = { known: ['power loss'], knownSettings: ['sync'], knownFiles: ['wal'], settings: SETTINGS };
+  expect(await reduced(['power'], ({ loses }) => loses('wal'), options)).toMatchObject({
+    files: ['wal'],
+    settings: [],
+  });
 });
