@@ -37,7 +37,7 @@ const TABLE: readonly (readonly [
   ['MySQL', 'Python', 'fixed', [MYSQL, PYTHON_DRIVERS]],
   ['Redis', 'Node.js', 'fixed', [REDIS]],
   ['Valkey', 'Python', 'broken', [VALKEY, PYTHON_REDIS]],
-  ['MongoDB', 'Node.js', 'broken', [MONGOD]],
+  ['MongoDB', 'Python', 'broken', [MONGOD, PYMONGO]],
   ['MongoDB', 'Python', 'fixed', [MONGOD, PYMONGO]],
 ];
 
@@ -46,7 +46,7 @@ const temporary = temporaryFolder();
 beforeAll(() => {
   cpSync(join(import.meta.dirname, 'databases-project'), temporary('project'), { recursive: true });
   mkdirSync(temporary('node_modules'));
-  for (const name of ['pg', 'mariadb', 'ioredis', 'mongodb'])
+  for (const name of ['pg', 'mariadb', 'ioredis'])
     symlinkSync(
       join(import.meta.dirname, '../../../node_modules', name),
       join(temporary('node_modules'), name),

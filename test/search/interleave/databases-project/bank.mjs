@@ -80,25 +80,6 @@ const BANKS = {
     };
   },
 
-  async mongodb() {
-    const { MongoClient } = await import('mongodb');
-    const db = new MongoClient('mongodb://db').db('bank');
-    const [users, accounts] = [db.collection('users'), db.collection('accounts')];
-    await users.createIndex({ name: 1 }, { unique: isFixed });
-    await accounts.updateOne({}, { $setOnInsert: { ann: 100, bob: 0 } }, { upsert: true });
-    return {
-      async '/users'() {
-        if ((await users.findOne({ name: 'ann' })) !== null) return;
-        await users.insertOne({ name: 'ann' }).catch((error) => {
-          if (error.code !== 11000) throw error;
-        });
-      },
-      async '/transfers'() {
-        for (const $inc of isFixed ? [{ ann: -10, bob: 10 }] : [{ ann: -10 }, { bob: 10 }])
-          await accounts.updateOne({}, { $inc });
-      },
-    };
-  },
 };
 
 const bank = await BANKS[process.env.KIND]();
