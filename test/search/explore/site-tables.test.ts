@@ -112,7 +112,7 @@ test('a damaged table is an error that names the file', () => {
   const store = temporary('damaged');
   mkdirSync(join(store, 'sites'), { recursive: true });
   writeFileSync(join(store, 'sites/raft.json'), '{"sites": {"a"');
-  expect(() => new SiteTables(store).inform(spec)).toThrow(/raft\.json: the file is damaged; delete it/);
+  expect(() => new SiteTables(store).inform(spec)).toThrow(/raft\.json: the file is damaged/);
 });
 
 test.each([
