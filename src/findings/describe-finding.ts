@@ -59,7 +59,7 @@ export function describeFinding(id: string, sources: readonly Source[], known: K
     ...new Map(restarts.toReversed().map(({ symptom, variant }) => [symptom, variant.summary])).values(),
   ];
   const describe = (sightings: readonly Seen[]): Finding => {
-    const { documented, ...facts } = factsOf(sightings);
+    const { documented, ...facts } = factsOf(id, sightings);
     const isKnown = entry !== undefined && uncovered.length === 0;
     const { needs: faultClass = facts.faultClass, settings = [] } = accepted(sightings[0]!) ?? {};
     const resembles =
@@ -128,11 +128,14 @@ function mildestClassIn(sources: readonly Source[]): FaultClass | undefined {
 }
 
 /** Describes a finding by the smallest of these sightings, which begin with the fastest run. */
-function factsOf(sightings: readonly Seen[]): Facts {
+function factsOf(id: string, sightings: readonly Seen[]): Facts {
+  // A reduction that has joined this finding may have other evidence than its ID. Stored campaigns without `lost` keep their order.
+  const hasJoined = ({ cause }: Reduction) => Number(cause!.lost !== undefined && cause!.id !== id);
   const [smallest] = sightings
     .flatMap(({ source: { reduction }, variant }) => (reduction ? { ...reduction, variant } : []))
     .sort(
       (a, b) =>
+        hasJoined(a) - hasJoined(b) ||
         Number(a.isUnfinished ?? false) - Number(b.isUnfinished ?? false) ||
         Number(a.isInconclusive ?? false) - Number(b.isInconclusive ?? false) ||
         (a.settings?.length ?? 0) - (b.settings?.length ?? 0) ||

@@ -429,6 +429,16 @@ describe('the evidence of an entry', () => {
     expect([findingsOf([run], [withFiles]).all[0]!.isUndecided, ...states]).toEqual([true, true, undefined]);
   });
 
+  test('is that of the reduction which gave the finding its ID', () => {
+    const [run, other] = [lossOf('set.log'), causes([POWER_LOSS, CUT], ['lost'], ETCD, ['set.log'])];
+    const findings = findingsOf([run, other]);
+    const files = ['registers.log', 'set.log'];
+    const cause = { ...run[0]!, id: classId('etcd', 'lost data', 'power loss', [], files) };
+    reduceTo(findings, run, run, 'power loss', { cause, files, events: 9 });
+    reduceTo(findings, other, run, 'power loss', { files: ['set.log'] });
+    expect(accept(findings)).toMatchObject({ id: cause.id, files });
+  });
+
   test('gains the files of a reduction, if an earlier release has written it', () => {
     const [run, entry] = [lossOf('set.log', 'out.log'), entryFor('lost data', 'power loss')];
     const findings = findingsOf([run], [entry]);

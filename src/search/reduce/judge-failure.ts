@@ -95,7 +95,7 @@ export async function judgeFailure(
   return {
     ...found,
     isProven,
-    files: trials.isOver ? undefined : files,
+    files,
     ...(await neededSettings(failing, match, isProven, trials)),
   };
 }

@@ -8,6 +8,7 @@ import { broadKey } from '../../findings/symptom.ts';
 import { judgeFailure } from './judge-failure.ts';
 import { faultNamesIn, withoutFaults } from './milder-faults.ts';
 import { hasSameClass } from './needed-class.ts';
+import { neededFiles } from './needed-files.ts';
 import { FEW_ATTEMPTS, type Match, ScriptTrials, type TrialRunner } from './script-trials.ts';
 import type { Failing } from './trial-causes.ts';
 
@@ -38,7 +39,10 @@ export async function reduce(
       ...judgement.settings,
       ...(match?.script.upgradeFrom === undefined ? [] : [PREVIOUS_RELEASE]),
     ];
-    const files = needs === POWER_LOSS ? judgement.files : undefined;
+    // The class may have become a power loss only now, without the worse faults.
+    const hasFiles = needs === POWER_LOSS && dependsOnFaults(cause);
+    const lost = hasFiles ? (judgement.files ?? (match && (await neededFiles(match, trials)))) : undefined;
+    const files = trials.isOver ? undefined : lost;
     return {
       whole: match?.whole ?? whole,
       trials: trials.count,
