@@ -4,6 +4,7 @@ import type { BlindSpot, Checker, Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
 import { ACROSS_NODES, appliesTo, guaranteesFor } from '../../../workloads/guarantees/checkers-for.ts';
 import { hasMovedSession } from '../../../workloads/guarantees/moving-sessions.ts';
+import { GUARANTEE_TABLE } from '../../../workloads/guarantees/table.ts';
 import { workloads } from '../../../workloads/index.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
@@ -89,10 +90,10 @@ export function withCheckedGuarantees(
 function canCheck({ serves }: SystemTest['system'], guarantee: string): boolean {
   return Object.keys(serves).some((name) => {
     const workload = own(workloads, name);
+    if (workload?.checks) return workload.checks.some((one) => one === guarantee);
+    // The fixed checkers of a workload such as `compare` stand for any guarantee of consistency or isolation, as those of `append` do.
     return (
-      workload === undefined ||
-      appliesTo(name, guarantee) ||
-      workload.checks?.some((one) => one === guarantee)
+      workload === undefined || appliesTo(Object.hasOwn(GUARANTEE_TABLE, name) ? name : 'append', guarantee)
     );
   });
 }
