@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readKnownFindings } from '../../src/cli/flags/known-file.ts';
+import type { Finding } from '../../src/findings/finding.ts';
 import { WatchedCampaign } from '../../src/search/campaign/watched-campaign.ts';
 import { keepProjects, project } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
@@ -146,6 +147,25 @@ test('accept adds the findings of a stored campaign', async () => {
     { id, needs: 'power loss', reason: 'no sync: #12' },
     { needs: 'no fault', reason: 'the rest' },
   ]);
+});
+
+test('accept and test --update-known finish a reduction, and write the same entry', async () => {
+  const directory = project({ 'store.test.mjs': source() });
+  const [one, other, store] = ['one.yaml', 'other.yaml', '.momus'].map((name) => join(directory, name)) as [
+    string,
+    string,
+    string,
+  ];
+  await campaign(directory, '1', '--no-report');
+  const file = join(store, 'campaigns/nightly/campaign.json');
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), reductions: {} }));
+  const [{ id }] = new WatchedCampaign(store, 'nightly').poll().tally.findings.all as [Finding];
+  await momus('accept', id, '--reason', 'not triaged yet', '--known', one, '--store', store);
+  const flags = ['--seed', '1', '--threads', '1', '--no-report', '--store', store];
+  await momus('test', join(directory, 'store.test.mjs'), ...flags, '--update-known', other);
+  const entries = readKnownFindings(one);
+  expect(entries).toMatchObject([{ needs: 'power loss', files: expect.arrayContaining(['a']) }]);
+  expect(readKnownFindings(other)).toMatchObject(entries.map(({ finding: _, ...evidence }) => evidence));
 });
 
 test('a known failure does not hide the same failure of a test with the same name in another directory', async () => {

@@ -114,8 +114,9 @@ export class ReductionQueue {
     }
   }
 
-  /** Removes a run from the queue, unless only its replays can decide whether it is known. */
+  /** Removes a run from the queue, unless only its replays can decide whether it is known, or it will become an entry. */
   withdraw(line: RunSummary): void {
+    if (this.mustFinish) return;
     for (const [key, queued] of this.waiting) {
       const others = queued.filter((one) => one.line !== line || this.mayBeKnown(one.cause));
       if (others.length > 0) this.waiting.set(key, others);

@@ -38,12 +38,16 @@ const resolved = resolveSpec(
 );
 
 /** A queue in the sixth minute of a ten-minute campaign. */
-function queueOf(findings: Findings, elapsed = 5 * MINUTE) {
-  return new ReductionQueue(findings, {
-    limit: 10 * MINUTE,
-    elapsed: () => elapsed,
-    runTime: () => elapsed,
-  });
+function queueOf(findings: Findings, elapsed = 5 * MINUTE, mustFinish = false) {
+  return new ReductionQueue(
+    findings,
+    {
+      limit: 10 * MINUTE,
+      elapsed: () => elapsed,
+      runTime: () => elapsed,
+    },
+    mustFinish,
+  );
 }
 
 function offer(queue: ReductionQueue, symptom: string, kind: string, faults: string[] = [], events = 1) {
@@ -69,9 +73,9 @@ test('failures of different symptoms are judged at once: losses first, and among
   expect(takeAll(queue)).toEqual(['lost pause', 'never-recovered ', 'crashed ']);
 });
 
-test('a run that is withdrawn stays only if a known finding may explain it', () => {
-  const left = (findings: Findings) => {
-    const queue = queueOf(findings);
+test('a run that is withdrawn stays only if a known finding may explain it, or if it will become an entry', () => {
+  const left = (findings: Findings, mustFinish = false) => {
+    const queue = queueOf(findings, 5 * MINUTE, mustFinish);
     const cause = { id: 'a', subject: 'raft', symptom: 'lost data', kind: 'lost', faults: ['kill'] };
     const line = { testId: 'c', run: 'a', events: 1, causes: [cause] } as never;
     queue.offer(line, resolved);
@@ -79,7 +83,11 @@ test('a run that is withdrawn stays only if a known finding may explain it', () 
     return takeAll(queue);
   };
   const known = [{ id: classId('raft', 'lost data', 'delay'), needs: 'delay' }];
-  expect([left(new Findings()), left(new Findings(known as never))]).toEqual([[], ['a']]);
+  expect([left(new Findings()), left(new Findings(known as never)), left(new Findings(), true)]).toEqual([
+    [],
+    ['a'],
+    ['a'],
+  ]);
 });
 
 test('an outage waits for the second half of the time limit, and wrong data does not', () => {
