@@ -79,7 +79,6 @@ const BANKS = {
       },
     };
   },
-
 };
 
 const bank = await BANKS[process.env.KIND]();
