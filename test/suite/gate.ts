@@ -15,7 +15,7 @@ function changedFiles(since: string): string[] {
 }
 
 /** The total duration of the gate's files, in seconds as CI measures them. */
-const TOTAL_BUDGET = 750;
+const TOTAL_BUDGET = 530;
 
 /** The added files get at least this many seconds, however long the others take. */
 const MIN_BUDGET = 90;
