@@ -48,6 +48,12 @@ const DIFFERENCES: readonly Difference[] = [
     reason: 'directory trees that are deeper than PATH_MAX are not supported, which is a blind spot',
   },
   {
+    suite: 'go-syscall',
+    tests:
+      /TestEmptyCredGroupsDisableSetgroups|TestUnshareUidGidMapping|TestPidFD(WithUserNS|Clone3)|TestAmbientCapsUserns/,
+    reason: 'new user namespaces and clone3 are not supported, so these tests skip',
+  },
+  {
     suite: 'cpython-multiprocessing',
     tests: /TestFinalize\.test_thread_safety/,
     reason:
