@@ -1,0 +1,32 @@
+import type { AddressRange } from './frame-ranges.ts';
+
+/** A function in the source. Its inlined copies and its instances for other types have equal fields. */
+export interface SourceFunction {
+  /** The qualified name, without parameters and type arguments. */
+  readonly name: string;
+  /** The path as the compiler recorded it, or '' if only a symbol is known. */
+  readonly file: string;
+  /** The line of its declaration, or 0. */
+  readonly line: number;
+}
+
+/**
+ * Machine code that belongs to a function: if any of its instructions runs, the function has run, and so has `line`. A span with
+ * `start === end` belongs to the instruction at that address.
+ */
+export interface CodeSpan extends AddressRange {
+  readonly function: SourceFunction;
+  /** A line in the function's file, or 0. */
+  readonly line: number;
+}
+
+/** The machine code that the compiler has emitted for one function, with all that it has inlined. Addresses are those of the linker. */
+export interface CompiledFunction {
+  readonly source: SourceFunction;
+  /** Each begins at an instruction. The first begins at the entry. */
+  readonly ranges: readonly AddressRange[];
+  /** In any order. They may overlap, as the spans of an inlined function and of its caller do. */
+  readonly spans: readonly CodeSpan[];
+  /** The calls that were inlined. */
+  readonly inlined: readonly (readonly [caller: SourceFunction, callee: SourceFunction])[];
+}
