@@ -5,6 +5,7 @@ import { newerVersionError, versionOf } from '../../histories/stored-version.ts'
 import { UsageError } from '../core/errors/usage-error.ts';
 import { removeFile, removeTree } from '../core/runtime/remove.ts';
 import { renameWithRetries, writeAtomically } from './atomic-write.ts';
+import { COVERAGE_FILES } from './coverage-file.ts';
 import { eachLine } from './each-line.ts';
 import { type FileLock, isLocked, lockFile } from './file-lock.ts';
 import { makeFolders } from './make-folders.ts';
@@ -19,6 +20,9 @@ const PROGRESS_FILE = 'progress.txt';
 /** The campaign's page, and the directory with a page for each finding. */
 export const CAMPAIGN_PAGE = 'report.html';
 export const FINDING_PAGES = 'findings';
+
+/** The files that describe a campaign's result, and are written when it ends. */
+const PAGES = [CAMPAIGN_PAGE, FINDING_PAGES, ...Object.values(COVERAGE_FILES)];
 
 /** The page of the latest campaign, at the top of the store. That directory may be the user's, so the name is not a common one. */
 export const LATEST_PAGE = 'latest-campaign.html';
@@ -141,7 +145,7 @@ export class CampaignFolder {
       const renamed = { ...record, name: basename(kept) };
       writeAtomically(join(kept, CAMPAIGN_FILE), `${JSON.stringify(renamed, null, 2)}\n`);
       if (hasFile(file)) renameWithRetries(file, join(kept, RUNS_FILE));
-      for (const name of [CAMPAIGN_PAGE, FINDING_PAGES])
+      for (const name of PAGES)
         if (existsSync(join(this.path, name))) renameWithRetries(join(this.path, name), join(kept, name));
     });
   }
@@ -149,7 +153,7 @@ export class CampaignFolder {
   /** Removes the pages of an earlier process, so that a killed campaign does not leave that verdict as its own. */
   removePages(): void {
     withStoreErrors(this.store, () => {
-      for (const name of [CAMPAIGN_PAGE, FINDING_PAGES]) removeTree(join(this.path, name));
+      for (const name of PAGES) removeTree(join(this.path, name));
       removeFile(join(this.store, LATEST_PAGE));
     });
   }

@@ -4,7 +4,7 @@ import { newerVersionError, versionOf } from '../../histories/stored-version.ts'
 import { UsageError } from '../core/errors/usage-error.ts';
 import { renameWithRetries, writeAtomically } from './atomic-write.ts';
 import { makeFolders } from './make-folders.ts';
-import { textIn } from './plain-file.ts';
+import { parseJson, textIn } from './plain-file.ts';
 import { withStoreErrors } from './store-error.ts';
 
 /** The directory in a store whose files carry over from one campaign to the next. */
@@ -46,13 +46,5 @@ export class LearnedFile<Data extends object> {
       makeFolders(dirname(this.path));
       writeAtomically(this.path, `${JSON.stringify({ ...versionOf('campaign'), ...data })}\n`);
     });
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text.replace(/^\uFEFF/, ''));
-  } catch {
-    return undefined;
   }
 }

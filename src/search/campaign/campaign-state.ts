@@ -1,3 +1,4 @@
+import type { CoverageReport } from '../../core/code-coverage/report.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
 import type { CpuProfile } from '../../run/perform/cpu/cpu-profile.ts';
@@ -19,6 +20,8 @@ export interface CampaignState {
   readonly elapsedMs: number;
   /** Undefined while the campaign is running. */
   readonly ending: Ending | undefined;
+  /** The code coverage of a general campaign that has ended. */
+  readonly coverage?: CoverageReport | undefined;
 }
 
 /** The options of the command that affect a campaign's verdict and advice. */
