@@ -46,6 +46,7 @@ const schema: z.ZodType<CoverageReport> = z.object({
       reason: z.enum(['interpreter', 'no symbols', 'unreadable', 'reads its code']),
     }),
   ),
+  unmatched: z.array(z.string()).optional(),
   growth: z
     .object({ covered: count, recentRuns: count, recentlyNew: count, hasLevelledOff: z.boolean() })
     .optional(),

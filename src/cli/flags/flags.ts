@@ -219,6 +219,7 @@ export const REPLAY = {
     help: 'wait for a Node.js debugger; virtual time stops while you step through simulated programs (default: 127.0.0.1:9229)',
     joined: true,
   },
+  '--coverage': "report which of the servers' code this run reaches, and write it to coverage/ in the store",
   '--gdb [port]': {
     help: 'wait for gdb on 127.0.0.1, and debug one traced process without changing the run (default: 1234)',
     joined: true,

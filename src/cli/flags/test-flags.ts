@@ -37,6 +37,7 @@ export const TEST = {
   '--dry-run': 'running world: print the commands for the hosts without running them',
   '--no-report': 'write no HTML reports (by default the first failure of each kind gets one)',
   '--json': 'print a line of JSON for each run',
+  '--coverage': "report which of the servers' code these runs reach, and write it to coverage/ in the store",
   '--verify-determinism': 'repeat the run, also in another process, and report the first event that differs',
   ...IN_CONTAINER,
 } as const;

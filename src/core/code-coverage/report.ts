@@ -4,6 +4,8 @@ export interface CoverageReport {
   /** The executables and shared libraries, as far as the module's `coverage` setting includes them. */
   readonly programs: readonly ProgramCoverage[];
   readonly unmeasured: readonly UnmeasuredProgram[];
+  /** The entries of the module's `coverage` setting that match no code. */
+  readonly unmatched?: readonly string[] | undefined;
   /** Only a campaign has it. */
   readonly growth?: CoverageGrowth | undefined;
   /** The number of earlier campaigns of the series whose coverage is included. */

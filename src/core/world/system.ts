@@ -140,6 +140,8 @@ export interface System {
    * same way and share a snapshot of that start.
    */
   readonly slowStart?: boolean;
+  /** Narrows the code whose coverage is reported. Default: the server and its libraries. */
+  readonly coverage?: CoverageSelection;
   /** The number of the first node. Default: 1. */
   readonly firstNode?: number;
   /** Names for the nodes, if they have different roles. */
@@ -198,4 +200,14 @@ export interface ClientContext {
    */
   request(node: NodeId, query: unknown): Promise<unknown>;
   sleep(delay: Nanos): Promise<void>;
+}
+
+/**
+ * The code that counts in a server's coverage. An entry is a package, a directory or a file. It may be any run of whole components
+ * of the package or the path, and `*` matches within a component.
+ */
+export interface CoverageSelection {
+  /** Default: all code. Included code counts as the server's own. */
+  readonly include?: readonly string[] | undefined;
+  readonly exclude?: readonly string[] | undefined;
 }

@@ -1,3 +1,10 @@
+import { basename } from 'node:path';
+import {
+  beginMeasuring,
+  cancelMeasurement,
+  requestedMeasurement,
+  withMeasurement,
+} from '../../core/code-coverage/measurement.ts';
 import { countOperationsAndFaults } from '../../core/controller/activity.ts';
 import { hasBootCrash } from '../../core/controller/boot-crash.ts';
 import type { EventListener } from '../../core/controller/interpreter.ts';
@@ -87,7 +94,7 @@ async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListene
 }
 
 async function performSystemTest(resolved: SystemTest, listeners: PerformListeners): Promise<UnjudgedRun> {
-  const run = await performOnce(resolved, listeners, {});
+  const run = await performFirst(resolved, listeners);
   if (run.isTooCostly || listeners.prefixSignal?.aborted) return run;
   if (await isRejected(resolved, run, listeners)) throw new StartError(run.startError);
   if (run.questions === undefined || !isSimulated(resolved.spec.world) || listeners.halt) return run;
@@ -100,6 +107,24 @@ async function performSystemTest(resolved: SystemTest, listeners: PerformListene
     return repetition;
   });
   return { ...answered, cpu };
+}
+
+/** Gives up the measurement of coverage if the servers start only without it, as a program does that checksums its own code. */
+async function performFirst(test: SystemTest, listeners: PerformListeners): Promise<UnjudgedRun> {
+  const first = performOnce(test, listeners, {});
+  const starts = (run: Promise<UnjudgedRun>) =>
+    run.then(
+      ({ startError }) => startError === undefined,
+      (error) => !(error instanceof StartError),
+    );
+  if (requestedMeasurement() === undefined || (await starts(first))) return first;
+  const spec = { ...test.spec, timeLimit: SECOND, recovery: 0, settle: 0 };
+  const control = () =>
+    performAgain({ ...test, spec }, { ...listeners, snapshots: undefined }, { isControl: true });
+  if (!(await starts(withMeasurement(undefined, control)))) return first;
+  cancelMeasurement(basename(test.spec.system));
+  listeners.onRestart?.();
+  return performOnce(test, listeners, {});
 }
 
 /** Whether a failed check has ended the boot under other seeds too, as it does if a server rejects its configuration. */
@@ -145,6 +170,7 @@ function performOnce(
       { module: import.meta.url, spec, folder, snapshots, maxTime, costLimit, variation },
       listeners,
     );
+  beginMeasuring(requestedMeasurement());
   const { prefixSignal } = listeners;
   const onEvent: EventListener = (event) =>
     listeners.onEvent?.(event) ?? (prefixSignal?.aborted ? 'stop' : undefined);

@@ -4,6 +4,8 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { deserialize } from 'node:v8';
 import type { Piscina } from 'piscina';
+import { HitCollector } from '../../core/code-coverage/hit-collector.ts';
+import { requestedMeasurement } from '../../core/code-coverage/measurement.ts';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { memoryAdvice } from '../../core/runtime/memory-advice.ts';
@@ -97,6 +99,7 @@ export class RunPool {
   private readonly stopper = new AbortController();
   /** Aborts when the pool is stopped. */
   readonly signal: AbortSignal = this.stopper.signal;
+  private collector: HitCollector | undefined;
   private stopsAtFailure = false;
   private invariantError: InvariantError | undefined;
 
@@ -114,6 +117,11 @@ export class RunPool {
     this.usesOwnWorkers = usesOwnWorkers;
     this.slots = new Semaphore(threads);
     setMaxListeners(0, this.signal);
+  }
+
+  /** Measures code coverage. Its runs share what has run, until the pool is closed. */
+  get hits(): HitCollector {
+    return (this.collector ??= new HitCollector());
   }
 
   /** Number of finished runs. */
@@ -176,6 +184,7 @@ export class RunPool {
   async close(): Promise<void> {
     this.requestStop();
     await this.piscina?.destroy();
+    this.collector?.[Symbol.dispose]();
     // Rethrow here too, because a search may have discarded the run whose assertion failed.
     if (this.invariantError !== undefined) throw this.invariantError;
   }
@@ -241,7 +250,7 @@ export class RunPool {
     try {
       const untilInvalid = runs.untilInvalid || this.stopsAtFailure;
       const serialized = await this.perform(
-        { ...runs, untilInvalid, apart, signs, meter: meter.slots },
+        { ...runs, untilInvalid, apart, signs, meter: meter.slots, measurement: requestedMeasurement() },
         watch.signal,
       );
       // Deserialize explicitly, because a message port silently drops messages that it cannot deserialize.

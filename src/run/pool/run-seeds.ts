@@ -1,5 +1,6 @@
 import { serialize } from 'node:v8';
 import { threadId } from 'node:worker_threads';
+import { forSeed, withMeasurement } from '../../core/code-coverage/measurement.ts';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { THREAD } from '../../core/determinism/thread-state.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
@@ -39,7 +40,9 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
     for (const seed of task.seeds) {
       if (isStopped(signs) || isPast(task.deadline)) break;
       Atomics.add(signs, HEARTBEAT, 1);
-      const result = await recordRun(seed, task, store);
+      const result = await withMeasurement(forSeed(task.measurement, seed), () =>
+        recordRun(seed, task, store),
+      );
       results.push(serialized(result));
       Atomics.store(signs, CONCLUDING, 0);
       Atomics.add(signs, RUNS_DONE, 1);

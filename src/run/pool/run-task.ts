@@ -1,4 +1,5 @@
 import type { Verdict } from '../../../checkers/checker.ts';
+import type { Measurement } from '../../core/code-coverage/measurement.ts';
 import { isAssertionReport } from '../../core/faults/invariant.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { LoadLength } from '../../core/function-test/run/load-meter.ts';
@@ -78,6 +79,8 @@ export interface RunTask extends SeedRuns {
   readonly apart: boolean;
   /** Counters and flags in memory that the worker shares with the pool. The constants below are its indices. */
   readonly signs: Int32Array<SharedArrayBuffer>;
+  /** Set if the runs measure code coverage. */
+  readonly measurement?: Measurement | undefined;
   /** The memory of the `ProgressMeter` of the current run. */
   readonly meter?: Float64Array<SharedArrayBuffer> | undefined;
 }

@@ -1,3 +1,4 @@
+import { activeMeasurement } from '../../core/code-coverage/measurement.ts';
 import { InvariantError, recordFailure } from '../../core/faults/invariant.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { SnapshotCache } from './cache.ts';
@@ -40,6 +41,7 @@ type End<Result> =
 class AbandonedCopy extends Error {}
 
 let cache: SnapshotCache | undefined;
+let measuredIn: string | undefined;
 let failures = 0;
 
 /** Performs a run from the latest snapshot that fits, and keeps the snapshots that it takes. Returns null if it must run without snapshots. */
@@ -71,6 +73,9 @@ async function perform<S extends SnapshotRecord, Job, Result>(
   user: CacheUser<S, Job, Result>,
 ): Promise<End<Result>> {
   cache ??= new SnapshotCache();
+  // The processes of a snapshot have the breakpoints of one measurement.
+  if (measuredIn !== activeMeasurement()?.directory) cache.clear();
+  measuredIn = activeMeasurement()?.directory;
   for (;;) {
     const snapshot = cache.find(user.key, user.fits);
     const job = user.jobFrom(snapshot, cache.freeSlots.bind(cache));

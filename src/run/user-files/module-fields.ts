@@ -34,6 +34,7 @@ export const SYSTEM = fieldsOf<System>({
   weaknesses: 0, upstreamBugs: 0, checksummedFiles: 0, tries: 0, worlds: 0, module: 0, promises: 0,
   promisesInTime: 0, slowStart: 0, firstNode: 0, nodeNames: 0, deploy: 0,
   parameters: PARAMETERS,
+  coverage: fieldsOf<System['coverage']>({ include: 0, exclude: 0 }),
   assumes: fieldsOf<System['assumes']>({ network: 0, nodes: 0, timing: 0, clockError: 0 }),
   bugs: eachOf<System['bugs']>({ about: 0, workload: 0, nemeses: 0 }),
   guarantees: fieldsOf<System['guarantees']>({

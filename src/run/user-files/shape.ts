@@ -80,6 +80,12 @@ const SHAPE = {
   worlds: z.array(oneOf(WORLD_KINDS), 'expected a list of worlds').min(1, 'expected a world').optional(),
   checksummedFiles: z.string('expected a glob').optional(),
   slowStart: z.boolean('expected true or false').optional(),
+  coverage: z
+    .object(
+      { include: stringList.optional(), exclude: stringList.optional() },
+      'expected lists of packages or paths, as in { include: ["wal"] }',
+    )
+    .optional(),
   promises: functionOf('expected a function that returns a list of guarantees').optional(),
   promisesInTime: functionOf('expected a function that returns a list of liveness guarantees').optional(),
   weaknesses: functionOf('expected a function that returns a list of documented weaknesses').optional(),

@@ -1,3 +1,4 @@
+import type { CoverageReport } from '../../core/code-coverage/report.ts';
 import type { Campaign, CampaignTest } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import { testIdOf } from '../../core/spec/campaign/test-id.ts';
@@ -315,8 +316,8 @@ export class CampaignResults {
   }
 
   /** Records why the campaign has ended. Returns `store` instead if its results could not be stored. */
-  protected end(facts: CampaignFacts): Ending {
-    const state = this.stateAt({ ...facts, stopped: this.stopped.all });
+  protected end(facts: CampaignFacts, coverage: CoverageReport | undefined): Ending {
+    const state = { ...this.stateAt({ ...facts, stopped: this.stopped.all }), coverage };
     this.persist(() => this.folder.write(state.record));
     this.finalState = this.storeError === undefined ? state : { ...state, ending: 'store' };
     return this.finalState.ending!;

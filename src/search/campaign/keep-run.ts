@@ -31,8 +31,8 @@ export function keepRun(
   return changed && line.valid === 'crashed' ? store.keepSpec(spec, logs) : undefined;
 }
 
-/** Stores the spec of a lead under the campaign's start time, so that a failure stays the newest run, which `momus show` shows by default. */
-export function keepLead(store: Store, spec: TestSpec, reason: string, startedAt: string): string {
+/** Stores only a spec, under the campaign's start time, so that a failure stays the newest run, which `momus show` shows by default. */
+export function keepSpecOnly(store: Store, spec: TestSpec, reason: string, startedAt: string): string {
   const run = store.keepSpec(spec, {}, reason);
   const began = new Date(startedAt);
   withStoreErrors(store.folder, () => utimesSync(store.folderOf(run), began, began));

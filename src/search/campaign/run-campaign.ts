@@ -13,6 +13,7 @@ import { Announcer } from './announcer.ts';
 import type { CampaignOptions } from './campaign-record.ts';
 import { CampaignResults, isOpenEnded } from './campaign-results.ts';
 import type { Ending } from './campaign-state.ts';
+import { CampaignCoverage } from './coverage/campaign-coverage.ts';
 import { GeneralPlan } from './general/general-plan.ts';
 import { Series } from './learned/series.ts';
 import { type CampaignPlan, matrixPlan, type Phase, type Turn, threadsOf } from './plan.ts';
@@ -36,6 +37,7 @@ export interface CampaignListener {
 export class CampaignRun extends CampaignResults {
   readonly series: Series | undefined;
   private readonly plan: CampaignPlan;
+  private readonly coverage: CampaignCoverage | undefined;
   private readonly announcer = new Announcer(this.tally.findings.known);
   private readonly activeChunks = new Set<Chunk>();
   private listener: CampaignListener = {};
@@ -54,6 +56,7 @@ export class CampaignRun extends CampaignResults {
     super(campaign, store, fresh, known, options, series?.earlier);
     this.series = series;
     this.plan = this.isGeneral ? new GeneralPlan(this, series) : matrixPlan(this);
+    this.coverage = this.isGeneral ? new CampaignCoverage(this, series && campaign.series) : undefined;
     this.onFindings = (findings) => this.announce(findings);
   }
 
@@ -61,7 +64,8 @@ export class CampaignRun extends CampaignResults {
    * Performs the remaining runs, and returns why the campaign ended. After an error, it waits for the active work
    * to end. It then rejects, unless that was a `storeError`. The campaign can be resumed afterwards.
    */
-  async perform(executor: Executor, listener: CampaignListener = {}): Promise<Ending> {
+  async perform(plain: Executor, listener: CampaignListener = {}): Promise<Ending> {
+    const executor = this.coverage?.measuring(plain) ?? plain;
     this.listener = listener;
     if (executor.driver) executor.driver.deadline = performance.now() + this.limit - this.elapsed;
     let active = 0;
@@ -87,7 +91,7 @@ export class CampaignRun extends CampaignResults {
       else if (this.failure !== undefined) throw this.failure.error;
       const ending = this.ending ?? 'seeds';
       this.persist(() => this.sites.save());
-      return this.end({ ending, ...this.plan.end(ending) });
+      return this.end({ ending, ...this.plan.end(ending) }, this.coverage?.end(ending === 'interrupted'));
     } finally {
       clearInterval(timer);
       this.ending ??= 'interrupted';

@@ -4,6 +4,7 @@ import type { Entry } from '../../findings/entry.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { RunSummary } from '../../findings/run-summary.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
+import { readCoverage } from '../../store/coverage-file.ts';
 import { isReplayable } from '../reduce/reduction-queue.ts';
 import { type CampaignState, factsIn } from './campaign-state.ts';
 import { readResults, readRun } from './stored-names.ts';
@@ -13,6 +14,8 @@ import { Tally } from './tally.ts';
 export class WatchedCampaign {
   readonly folder: CampaignFolder;
   private recordWrittenAt: number | undefined;
+  /** The file is large, so it is read only when it is needed. */
+  private coverage: { readonly report: CampaignState['coverage'] } | undefined;
   private readOffset = 0;
   private lastRunMs = 0;
   private tally = new Tally(new Map());
@@ -34,6 +37,7 @@ export class WatchedCampaign {
     // Start over if the record was rewritten. That happens when a campaign begins, resumes, has shrunk a failing run, or ends.
     if (recordWrittenAt !== this.recordWrittenAt) {
       this.recordWrittenAt = recordWrittenAt;
+      this.coverage = undefined;
       this.readOffset = 0;
       this.lastRunMs = 0;
       this.storedRuns.clear();
@@ -49,10 +53,14 @@ export class WatchedCampaign {
       for (const line of failedTrials) this.tally.addExtraFailure(this.remember(line));
     }
     this.readOffset = this.folder.follow(this.readOffset, (line) => this.addRun(readRun(line)));
+    const coverage = () => (this.coverage ??= { report: readCoverage(this.folder.path) }).report;
     return {
       record,
       facts,
       tally: this.tally,
+      get coverage() {
+        return facts.ending === undefined ? undefined : coverage();
+      },
       elapsedMs: Math.max(this.lastRunMs, facts.elapsedMs ?? 0),
       ending: facts.ending ?? (record.ended ? 'seeds' : isRunning ? undefined : 'interrupted'),
     };

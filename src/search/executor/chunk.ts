@@ -1,3 +1,4 @@
+import type { CodeHits } from '../../core/code-coverage/hit-collector.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -27,6 +28,8 @@ export interface Chunk {
   readonly skipsSnapshots?: boolean | undefined;
   /** Set if a failure from a snapshot need not be repeated from time zero. */
   readonly skipsConfirmation?: boolean | undefined;
+  /** Set if its runs measure the coverage of the servers' code. */
+  readonly measuresCoverage?: boolean | undefined;
   /** Set if the chunk should run before those that wait. */
   readonly isUrgent?: boolean | undefined;
   /** Set if the seed stands for a batch of native runs. */
@@ -59,6 +62,8 @@ export interface RunReport {
   readonly further?: readonly RunReport[] | undefined;
   /** For a run of traced servers, where its CPU time went. */
   readonly cpu?: CpuProfile | undefined;
+  /** With `measuresCoverage`, a chunk's first report has the new code of all its runs, if there is any. */
+  readonly code?: CodeHits | undefined;
   /** The real duration, in ms. */
   readonly took: number;
 }

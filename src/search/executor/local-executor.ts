@@ -31,7 +31,14 @@ export async function performChunk(
   onStopped?: (run: StoppedRun) => void,
 ): Promise<readonly RunReport[]> {
   const runs = { ...chunk, store: '', keep: 'brought', bringsLogs: true } as const;
-  const results = await driver.run(runs, 'one thread');
-  for (const result of results) if (result.state === 'stopped' && !result.excessiveCost) onStopped?.(result);
-  return reportsOf(chunk, results);
+  const perform = async () => {
+    const results = await driver.run(runs, 'one thread');
+    for (const result of results)
+      if (result.state === 'stopped' && !result.excessiveCost) onStopped?.(result);
+    return reportsOf(chunk, results);
+  };
+  if (!chunk.measuresCoverage || driver.pool.signal.aborted) return perform();
+  const [reports, takeHits] = await driver.pool.hits.measure(perform);
+  const code = reports.length > 0 ? takeHits() : undefined;
+  return reports.map((report, i) => (i === 0 && code ? { ...report, code } : report));
 }

@@ -57,6 +57,7 @@ export class TracedClients implements ClientMachine {
     const input = new ByteChannel();
     const job: Job = {
       name: 'the client program',
+      isTool: true,
       input: new ChannelEnd(input, null),
       onOutput: (stream, text, exact = text) => {
         if (stream === 'stderr') this.log.add(LOG_NAME, text);

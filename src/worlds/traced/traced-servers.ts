@@ -191,6 +191,7 @@ export class TracedServers implements NodeServers {
     const printed = { stdout: '', stderr: '' };
     const job: Job = {
       name: `command ${++this.commandCount}`,
+      isTool: true,
       ...(input !== undefined && { input: inputOf(input) }),
       onOutput: (stream, text) => {
         printed[stream] += text;

@@ -24,7 +24,9 @@ import { pastFailureOf } from '../../../search/regress/past-failure-of.ts';
 import { isCrashState } from '../../../search/regress/saved-crash.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { Store } from '../../../store/store.ts';
+import { checkCoverageFlag, withCoverage } from '../../flags/coverage.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
+import { reportRunCoverage } from '../../reports/coverage.ts';
 import { notRepeatedError, recordedByText } from '../../reports/earlier-release.ts';
 import { warnOfNewerRun } from '../../reports/newer-run.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
@@ -52,6 +54,8 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const { resolved, past, recorded, recordedBy } = opened;
   // An unconfirmed trial lacks some of its serial runs, so its history cannot be compared.
   if (recorded !== undefined && isUnconfirmed(recorded)) return replay(recorded.specFile, flags, terminal);
+  // A debugger would see the breakpoints.
+  checkCoverageFlag([resolved], flags, { '--gdb': flags.gdb, '--core': flags.core });
   if (!isSimulated(resolved.spec.world)) {
     if (flags.report !== undefined) return showRecorded(recorded, flags.report, terminal);
     return runAgain(resolved, run, recorded, flags, terminal);
@@ -76,16 +80,15 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const meter = new ProgressMeter();
   meter.begin(resolved.spec.timeLimit, 'starting');
   const showsProgress = resolved.kind === 'system' && resolved.servers && !log && !inspected;
-  const { outcome: alone, history } = await withRunProgress(
-    () => (showsProgress ? meter.progress : undefined),
-    terminal,
-    () =>
-      runJudgedInThread(resolved, {
-        onHappening,
-        states,
-        ...(showsProgress && { onEvent: meter.onEvent }),
-        ...inspected?.listeners,
-      }),
+  const perform = () =>
+    runJudgedInThread(resolved, {
+      onHappening,
+      states,
+      ...(showsProgress && { onEvent: meter.onEvent }),
+      ...inspected?.listeners,
+    });
+  const [{ outcome: alone, history }, coverage] = await withCoverage([resolved], flags, () =>
+    withRunProgress(() => (showsProgress ? meter.progress : undefined), terminal, perform),
   ).catch(async (error) => {
     if (inspected?.showsFailedStart) await inspected.end();
     throw inspected?.explain?.(error) ?? error;
@@ -128,6 +131,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
         terminal.paintErr.yellow('no report was written, because the replay differs from the stored run'),
       );
   }
+  if (coverage) reportRunCoverage(coverage, store, terminal, flags);
   // A log, page, diagram or debugger concerns only this run, so skip the other seeds.
   const isInspected =
     log !== undefined || page !== undefined || flags.diagram !== undefined || inspected !== undefined;

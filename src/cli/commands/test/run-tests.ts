@@ -12,6 +12,7 @@ import { threadsForShortBatch } from '../../../run/pool/short-batch.ts';
 import { Driver, isSearch, type TestRuns } from '../../../search/driver.ts';
 import { Store } from '../../../store/store.ts';
 import { readBudget } from '../../flags/budget.ts';
+import { checkCoverageFlag, withCoverage } from '../../flags/coverage.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
 import { failuresOf, REPLAY_OVERTIME, writeFailurePages } from '../../reports/failure-pages.ts';
@@ -41,7 +42,7 @@ export type RunFlags = Pick<
   TestFlags,
   'bail' | 'explore' | 'crashPoints' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
 > &
-  Partial<Pick<TestFlags, 'budget' | 'interleave'>> &
+  Partial<Pick<TestFlags, 'budget' | 'interleave' | 'coverage'>> &
   CiFlags;
 
 /** Prints the results as text. Not used with `--json`. */
@@ -62,16 +63,14 @@ export async function runTests(
   onResults?: (results: readonly RunResult[]) => void,
 ): Promise<number> {
   for (const test of tests) validateModes(test, flags);
+  const resolvedTests = tests.map(({ resolved }) => resolved);
+  checkCoverageFlag(resolvedTests, flags, { '--verify-determinism': flags.verifyDeterminism });
   const crashLimits = tests.map(({ resolved }) => crashLimitOf(resolved, flags));
   const specs = tests.map(({ resolved }) => resolved.spec);
   const ci = wantsCiReports(flags) ? new (await import('./ci-reports.ts')).CiReports(flags) : undefined;
   const pool = poolFor(specs, flags.threads);
   for (const { resolved } of tests) warnOfLateVerdict(resolved, terminal);
-  if (flags.verifyDeterminism)
-    return verifyDeterminism(
-      tests.map(({ resolved }) => resolved),
-      terminal,
-    );
+  if (flags.verifyDeterminism) return verifyDeterminism(resolvedTests, terminal);
 
   const driver = new Driver(pool, {
     budget: flags.budget === undefined ? undefined : readBudget(flags.budget),
@@ -122,17 +121,16 @@ export async function runTests(
     }
     return finished;
   };
-  const { result: finished, interrupted } = await interruptible(
-    () => driver.finishEarly('abort'),
-    terminal,
-    () =>
-      total === 1 && !isSearch(runs[0]!)
-        ? withRunProgress(() => (hasServers ? pool.activeRuns[0] : undefined), terminal, perform)
-        : withProgress(
-            progressOf(driver, () => total),
-            terminal,
-            perform,
-          ),
+  const performWithProgress = () =>
+    total === 1 && !isSearch(runs[0]!)
+      ? withRunProgress(() => (hasServers ? pool.activeRuns[0] : undefined), terminal, perform)
+      : withProgress(
+          progressOf(driver, () => total),
+          terminal,
+          perform,
+        );
+  const [{ result: finished, interrupted }, coverage] = await withCoverage(resolvedTests, flags, () =>
+    interruptible(() => driver.finishEarly('abort'), terminal, performWithProgress),
   );
   await pool.close();
 
@@ -149,6 +147,8 @@ export async function runTests(
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
   const compared = (await ci?.add(finished, store, interrupted, terminal)) ?? finished;
   reporter?.onEnd(compared, store);
+  if (coverage)
+    (await import('../../reports/coverage.ts')).reportRunCoverage(coverage, store, terminal, flags);
   if (flags.report) {
     // New findings get their pages first.
     const [known, fresh] = [true, false].map((wanted) =>

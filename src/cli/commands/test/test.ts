@@ -28,6 +28,7 @@ export async function test(
   flags: TestFlags,
   terminal: Terminal,
 ): Promise<number> {
+  if (flags.coverage && flags.mutate) throw new UsageError('--coverage: cannot be combined with --mutate');
   if (flags.explore && flags.budget !== undefined) flags = { runs: String(MAX_EXPLORED), ...flags };
   // Pass these through the environment, which the runs' threads and processes inherit.
   if (flags.production) process.env.MOMUS_PRODUCTION = 'yes';

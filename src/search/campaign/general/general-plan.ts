@@ -6,7 +6,7 @@ import type { Chunk, Executor, RunReport } from '../../executor/chunk.ts';
 import { costlyLine, withAllKinds } from '../../executor/run-report.ts';
 import type { CampaignResults } from '../campaign-results.ts';
 import type { CampaignFacts, Ending } from '../campaign-state.ts';
-import { keepLead } from '../keep-run.ts';
+import { keepSpecOnly } from '../keep-run.ts';
 import { EarlierFailures } from '../learned/earlier-failures.ts';
 import { FailoverCache } from '../learned/failover-cache.ts';
 import type { Series } from '../learned/series.ts';
@@ -146,7 +146,7 @@ export class GeneralPlan implements CampaignPlan {
     const { results, series, earlierFailures } = this;
     const { tally, scheduler, store, campaign, startedAt } = results;
     const leads = results.persist(() =>
-      this.leads.select((spec, reason) => keepLead(store, spec, reason, startedAt)),
+      this.leads.select((spec, reason) => keepSpecOnly(store, spec, reason, startedAt)),
     );
     if (ending !== 'interrupted' && tally.total.operations > 0)
       results.persist(() => series?.save(tally, scheduler.learned, earlierFailures));

@@ -8,7 +8,7 @@ import type { Learned } from '../learned/learned.ts';
 const MAX_REMEMBERED = 100_000;
 
 /** The recent runs are this share of all runs, within these limits. */
-const RECENT = { share: 1 / 3, least: 10, most: 5_000 };
+export const RECENT = { share: 1 / 3, least: 10, most: 5_000 };
 
 /** The runs with a behaviour are counted up to this number. */
 const MAX_COUNT = 11;
@@ -83,10 +83,15 @@ export class Novelty {
 
   get growth(): Growth {
     const { totals, runs } = this;
-    const recentRuns = Math.min(runs, RECENT.most, Math.max(RECENT.least, Math.floor(RECENT.share * runs)));
+    const recentRuns = recentRunsOf(runs);
     const behaviours = totals.at(-1) ?? 0;
     const recentlyNew = behaviours - (totals.at(-1 - recentRuns) ?? 0);
     const hasLevelledOff = !this.hasUntriedSites && behaviours > 0 && recentlyNew <= NEGLIGIBLE * behaviours;
     return { behaviours, recentRuns, recentlyNew, hasLevelledOff };
   }
+}
+
+/** How many of these runs count as recent. */
+export function recentRunsOf(runs: number): number {
+  return Math.min(runs, RECENT.most, Math.max(RECENT.least, Math.floor(RECENT.share * runs)));
 }

@@ -95,6 +95,7 @@ const chunkSchema = z.object({
   untilInvalid: z.boolean(),
   skipsSnapshots: z.boolean().optional(),
   skipsConfirmation: z.boolean().optional(),
+  measuresCoverage: z.boolean().optional(),
   native: z
     .object({
       parameters: wholeSpec.shape.systemParameters,
@@ -109,6 +110,22 @@ const chunkSchema = z.object({
   sender: text.optional(),
   code: text.optional(),
   excluded: z.array(text).readonly().optional(),
+});
+
+const codeSchema = z.object({
+  loaded: z.array(
+    z.object({
+      key: text,
+      name: text,
+      path: text,
+      isLibrary: z.literal(true).optional(),
+      table: z.base64().optional(),
+    }),
+  ),
+  unmeasured: z.array(
+    z.object({ name: text, reason: z.enum(['interpreter', 'no symbols', 'unreadable', 'reads its code']) }),
+  ),
+  hits: z.array(z.object({ key: text, seed: text, counters: z.array(z.int().min(0)) })),
 });
 
 const lineSchema = z.object({
@@ -198,6 +215,7 @@ const answerSchema = z.union([
           .optional(),
         timeLimit: amount.optional(),
         logs: z.record(z.string(), z.string()).optional(),
+        code: codeSchema.optional(),
         hasWhole: z.boolean(),
       }),
     ),

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import type { Verdict } from '../../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../../checkers/fail-fast.ts';
 import type { Op } from '../../../../histories/op.ts';
+import type { Measurement } from '../../../core/code-coverage/measurement.ts';
 import type { Moments } from '../../../core/coverage/coverage.ts';
 import { isDiskError, MachineError } from '../../../core/errors/machine-error.ts';
 import { StartError } from '../../../core/errors/start-error.ts';
@@ -59,6 +60,7 @@ export interface RunOptions {
   /** Whether the worker sends the simulator's trace events. */
   readonly happenings?: boolean;
   readonly halt?: Halt | undefined;
+  readonly measurement?: Measurement | undefined;
 }
 
 export interface RunTestRequest extends RunOptions {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HistoryBuilder } from '../../../../histories/builder.ts';
 import type { History } from '../../../../histories/history.ts';
+import { requestedMeasurement } from '../../../core/code-coverage/measurement.ts';
 import type { TestListeners, TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import { COMPILE_CACHE } from '../../../core/runtime/cache-directory.ts';
 import { onAbort } from '../../../core/runtime/on-abort.ts';
@@ -171,6 +172,7 @@ function requestRun<R extends RunTestRequest | RunSpecRequest>(
   }: WorkerListeners,
   timeZone = UTC,
 ): Promise<{ readonly history: History; readonly result: ResultOf<R> | null }> {
+  const measurement = requestedMeasurement();
   const perform = async (process: WorkerHandle) => {
     let builder = new HistoryBuilder();
     let isStopped = false;
@@ -196,7 +198,7 @@ function requestRun<R extends RunTestRequest | RunSpecRequest>(
     const stopAwaitingPrefix = onAbort(prefixSignal, () => process.stop?.());
     try {
       const result = await process.request<R>(
-        { ...request, halt, happenings: onHappening !== undefined },
+        { ...request, halt, happenings: onHappening !== undefined, measurement },
         receive,
       );
       return { history: builder.build(), result };

@@ -3,6 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
+import { beginMeasuring } from '../../../core/code-coverage/measurement.ts';
 import { THREAD, wrapAsHostCode } from '../../../core/determinism/thread-state.ts';
 import { CostError } from '../../../core/errors/cost-error.ts';
 import type { TestListeners } from '../../../core/function-test/run/task.ts';
@@ -68,6 +69,7 @@ function watchStopFile(): void {
 }
 
 async function handle(request: Request): Promise<ResultOf> {
+  beginMeasuring('measurement' in request ? request.measurement : undefined);
   if (request.type === 'isOutdated') return projectsHaveChanged();
   if (request.type === 'listTests') return declaredIn(request.file, request.variables);
   if (request.type === 'mayShareStartup') return mayShareStartup(request.task);

@@ -12,6 +12,8 @@ export interface Job {
   readonly isFirst?: boolean;
   /** Whether the test waits for the job's exit. */
   readonly isCommand?: boolean | undefined;
+  /** Set for a command or a client that only operates the servers, so that its code is left out of the coverage. */
+  readonly isTool?: boolean;
   /** A script that each Node.js process of the job loads first. */
   readonly preload?: string | undefined;
   /** The first process, once it has started. */

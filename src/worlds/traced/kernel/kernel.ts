@@ -224,6 +224,7 @@ export interface Process {
   readonly job: {
     readonly isStopping?: boolean;
     readonly isCommand?: boolean | undefined;
+    readonly isTool?: boolean;
     readonly preload?: string | undefined;
     lastCrash?: { readonly signal: number; readonly frames: readonly string[] };
     onOpen?(path: string): void;

@@ -2,6 +2,7 @@ import { CRASH_SIGNALS } from '../../../../histories/excuses.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { ProcessMemory } from '../../local/clock/process-memory.ts';
 import { hasSyncErrors } from '../calls/files/sync-errors.ts';
+import type { Breakpoints } from '../coverage/breakpoints.ts';
 import { Pidfd } from '../descriptors/pidfd.ts';
 import type { SignalDescription } from '../descriptors/signals.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
@@ -12,6 +13,7 @@ import { startCpuTicks } from '../trace/cpu-ticks.ts';
 import { installFastPath, type MapCode } from '../trace/fast-path-code.ts';
 import { type CodeMapping, recordSpinLoop, replaceInstructions } from '../trace/instructions.ts';
 import type { AppliedPatches } from '../trace/launch.ts';
+import { codeWriter } from '../trace/launch.ts';
 import { kill as sendSignal, yieldCpu } from '../trace/libc.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
@@ -100,6 +102,7 @@ export class LinuxProcess implements Process {
   punctualSleeps = 0;
   sysmon: GoSysmon | null = null;
   private hasFastPath: boolean;
+  private breakpoints: Breakpoints | null;
   readonly processor = new CpuTime();
   readonly limits: ResourceLimits;
   readonly attached: Attachments;
@@ -148,6 +151,7 @@ export class LinuxProcess implements Process {
     this.hasNoNewPrivileges = parent?.hasNoNewPrivileges ?? false;
     this.instructions = new Map(parent?.instructions);
     this.hasFastPath = parent?.hasFastPath ?? false;
+    this.breakpoints = tracee.traps = parent?.breakpoints?.fork() ?? null;
     this.timeSlice = new TimeSlice(machine.page, table, machine.fastPath, {
       wake: (address, limit) => void machine.futexes.wake(this.leader, address, limit, { isPrivate: true }),
       sleepsOf: (id) =>
@@ -207,7 +211,8 @@ export class LinuxProcess implements Process {
 
   onCode(mapping: CodeMapping, map?: MapCode): void {
     const memory = new ProcessMemory(this.realId, null);
-    const write = (address: number, bytes: Uint8Array) => void memory.write(address, bytes);
+    if (map !== undefined) this.breakpoints?.onMapped(mapping, memory);
+    const write = codeWriter(memory, this.breakpoints);
     for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.runState.waits))
       this.instructions.set(at, instruction);
     const scope = this.timeSlice.queuesWakes && C_LIBRARY.test(mapping.path) ? 'jvm' : this.machine.fastPath;
@@ -240,6 +245,7 @@ export class LinuxProcess implements Process {
   }
 
   newThread(tracee: Tracee): LinuxThread {
+    tracee.traps = this.breakpoints;
     const thread = new LinuxThread(this, this.machine.newId(tracee.tid), tracee);
     this.threads.add(thread);
     if (this.threads.size === 2) this.machine.runState.noteThreads(this);
@@ -298,7 +304,7 @@ export class LinuxProcess implements Process {
     return HANDLED;
   }
 
-  onExec({ instructions, hasFastPath }: AppliedPatches): void {
+  onExec({ instructions, hasFastPath, breakpoints }: AppliedPatches): void {
     const { leader } = this;
     for (const thread of this.threads) {
       thread.settle();
@@ -318,6 +324,7 @@ export class LinuxProcess implements Process {
     this.detachAll();
     this.instructions = instructions;
     this.hasFastPath = hasFastPath;
+    this.breakpoints = leader.tracee.traps = breakpoints;
     this.sysmon = this.machine.parksSysmon ? new GoSysmon() : null;
     this.table.onExec();
     this.signals.actions.onExec();

@@ -4,6 +4,7 @@ import { invariant } from '../../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
+import { Breakpoints } from '../coverage/breakpoints.ts';
 import { CrashSite, framesAt, type SignalOrigin } from '../debug/crash-site.ts';
 import { Output } from '../descriptors/small.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
@@ -187,7 +188,12 @@ export class LinuxThread extends WaitingThread implements Thread {
       return HANDLED;
     }
     if (!didExec) return process.onFailedExec(this.endCall(before));
-    process.onExec(outside(() => setUpProgram(tracee, machine.provision(credentials))));
+    const patches = outside(() => {
+      const root = () => (machine.files.hasRoot ? machine.files.real('/') : undefined);
+      const breakpoints = process.job.isTool ? null : Breakpoints.afterExec(tracee.tid, root);
+      return setUpProgram(tracee, machine.provision(credentials), breakpoints);
+    });
+    process.onExec(patches);
     thread.credentials = credentials;
     thread.go();
     return HANDLED;

@@ -125,6 +125,8 @@ export interface Instructions {
   isPause(bytes: Buffer): boolean;
   /** Returns `length` bytes that raise SIGILL. */
   stop(length: number): Uint8Array;
+  /** The instruction that raises SIGTRAP, the signal's `si_code`, and by how many bytes the program counter has then advanced. */
+  readonly breakpoint: { readonly bytes: Uint8Array; readonly code: number; readonly advance: number };
 }
 
 /** The details of single-stepping. */

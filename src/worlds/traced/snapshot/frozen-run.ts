@@ -1,5 +1,6 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';
+import { currentSession } from '../coverage/session.ts';
 import { forgetOpenStates } from '../disk/open-state.ts';
 import { O_PATH } from '../kernel/files/open-flags.ts';
 import { pinToCore } from '../trace/core.ts';
@@ -122,6 +123,7 @@ export class FrozenRun {
     this.preservingPages(() => {
       for (const process of this.processes) process.thaw(restoreFile, cores);
     });
+    currentSession()?.catchUp();
     for (const kernel of run.kernels) {
       kernel.renumber();
       kernel.files.recreated(this.files.recreatedIn(kernel.files.folder));

@@ -42,6 +42,11 @@ export class SymbolTable {
     this.entries.sort((a, b) => a.start - b.start);
   }
 
+  /** All functions with a size, in order and without their aliases. */
+  all(): FunctionSymbol[] {
+    return [...new Set(this.entries.map(({ start }) => start))].flatMap((start) => this.at(start) ?? []);
+  }
+
   /** The function that contains an address. Among aliases the shortest name wins: `write`, not `__write`. */
   at(address: number): FunctionSymbol | null {
     const { entries } = this;

@@ -1,5 +1,6 @@
 import { readlinkSync } from 'node:fs';
 import { findVdso, ProcessMemory } from '../../local/clock/process-memory.ts';
+import type { Breakpoints } from '../coverage/breakpoints.ts';
 import { type Limits, RLIM_INFINITY } from '../kernel/resource-limits.ts';
 import type { Credentials } from '../kernel/users/credentials.ts';
 import type { FastPathScope, Instruction } from '../processors/processor.ts';
@@ -185,6 +186,7 @@ export interface AppliedPatches {
   readonly instructions: Map<number, Instruction>;
   /** Whether the program uses the fast path (`fast-path-code.ts`). */
   readonly hasFastPath: boolean;
+  readonly breakpoints: Breakpoints | null;
 }
 
 /** Cache of vDSO patches, by the duration of a clock read. All processes have the same vDSO. */
@@ -211,7 +213,11 @@ export interface ProgramSetup {
 }
 
 /** Sets up a new program before its first instruction: patches its clocks and code, seeds its randomness, and hides its real path. */
-export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPatches {
+export function setUpProgram(
+  tracee: Tracee,
+  provision: ProgramSetup,
+  breakpoints: Breakpoints | null,
+): AppliedPatches {
   const { page, clockRead, random, seen, credentials, fastPath, open, waits } = provision;
   const pid = tracee.tid;
   const stack = tracee.readRegisters().get(PROCESSOR.registers.stack);
@@ -236,8 +242,9 @@ export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPa
   // The first write installs the routines, and the others are the jumps to them.
   const writes = open.has('clocks in memory') ? patch.writes.slice(0, 1) : patch.writes;
   for (const { at, bytes } of writes) memory.write(base + at, bytes);
-  const write = (at: number, bytes: Uint8Array) => void memory.write(at, bytes);
   const code = codeMappingsOf(pid);
+  for (const mapping of code) breakpoints?.onMapped(mapping, memory);
+  const write = codeWriter(memory, breakpoints);
   const replaced = open.has('processor')
     ? []
     : code.map((mapping) => replaceInstructions(mapping, write, waits));
@@ -262,7 +269,18 @@ export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPa
   writeMemory(pid, path, before);
   if (at !== SHARED_PAGE_ADDRESS)
     throw new Error(`cannot map the clock page into the new process: ${fd}, ${at}`);
-  return { instructions: new Map(replaced.flatMap((byAddress) => [...byAddress])), hasFastPath };
+  return { instructions: new Map(replaced.flatMap((byAddress) => [...byAddress])), hasFastPath, breakpoints };
+}
+
+/** Returns the function that patches a program's code. */
+export function codeWriter(
+  memory: ProcessMemory,
+  breakpoints: Breakpoints | null,
+): (address: number, bytes: Uint8Array) => void {
+  return (address, bytes) => {
+    memory.write(address, bytes);
+    breakpoints?.onPatched(address, bytes, memory);
+  };
 }
 
 // Entries of the auxiliary vector (getauxval(3)).

@@ -1,7 +1,7 @@
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL } from './calls.ts';
 import { ptraceWith, readMemory, writeMemory } from './libc.ts';
-import { SIGXCPU, type Tracee } from './tracee.ts';
+import { SIGTRAP, SIGXCPU, type Tracee } from './tracee.ts';
 
 const SIGSYS = 31;
 
@@ -18,9 +18,13 @@ const SIG_SETMASK = 2;
 
 /**
  * Signals that must never be blocked in the real kernel. SIGXCPU interrupts a thread that makes no system calls, so that the run cannot hang.
- * SIGSYS comes from the seccomp filter, and would kill the program if it were blocked. `Tracee.alsoBlocked` records whether the program blocks them.
+ * SIGSYS comes from the seccomp filter, and would kill the program if it were blocked. A breakpoint or a single step would unblock SIGTRAP, and
+ * reset its handler. `Tracee.alsoBlocked` records whether the program blocks them.
  */
-const NEVER_BLOCKED = (1n << BigInt(SIGXCPU - 1)) | (1n << BigInt(SIGSYS - 1));
+const NEVER_BLOCKED = [SIGXCPU, SIGSYS, SIGTRAP].reduce(
+  (all, signal) => all | (1n << BigInt(signal - 1)),
+  0n,
+);
 
 const EINVAL = -22;
 const EFAULT = -14;

@@ -21,8 +21,11 @@ export function step(tracee: Tracee, instructions: number): Stop | null {
 
 /** Reads `length` bytes at the thread's program counter. Returns null if they are not mapped. */
 export function codeAt(tracee: Tracee, length: number): Buffer | null {
-  const bytes = readMemory(tracee.tid, tracee.readRegisters().get(counter), length);
-  return bytes.length === length ? bytes : null;
+  const address = tracee.readRegisters().get(counter);
+  const bytes = readMemory(tracee.tid, address, length);
+  if (bytes.length < length) return null;
+  bytes.set(tracee.traps?.originalAt(address) ?? []);
+  return bytes;
 }
 
 function isAtLoad(tracee: Tracee, { length, isLoad }: Exclusives): boolean {

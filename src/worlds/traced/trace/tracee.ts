@@ -79,6 +79,14 @@ export interface TraceeControl {
   step(tracee: Tracee): Stop | null;
 }
 
+/** The breakpoints that Momus has set in a program for itself. */
+export interface TrapHandler {
+  /** Handles a SIGTRAP, so that the thread can resume as if there had been none. Returns false if the signal has another cause. */
+  onTrap(tracee: Tracee): boolean;
+  /** The bytes that a breakpoint at this address may be hiding. */
+  originalAt(address: number): Uint8Array | undefined;
+}
+
 /** The ptrace handle of one real thread. The thread is stopped except while a method resumes it. */
 export class Tracee {
   /** The real thread ID. It changes when a snapshot replaces the thread with a copy. */
@@ -100,6 +108,7 @@ export class Tracee {
   /** CPU ticks since the last system call. */
   ticks = 0;
   control: TraceeControl | null = null;
+  traps: TrapHandler | null = null;
   private isDirty = false;
   /** Whether `registers` were read since the thread stopped. */
   private hasFreshRegisters = false;
@@ -139,6 +148,7 @@ export class Tracee {
 
   runDirectly(signal: number): Stop {
     for (let stop = this.advance(PTRACE_CONT, signal); ; stop = this.waitForTick()) {
+      while (this.handlesTrap(stop)) stop = this.advance(PTRACE_CONT, 0);
       if (stop !== null) return stop;
       if (SPIN_CHECK_TICKS.includes(++this.ticks)) ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
     }
@@ -173,14 +183,19 @@ export class Tracee {
   }
 
   stepDirectly(): Stop | null {
-    this.flushRegisters();
     for (;;) {
+      this.flushRegisters();
       ptrace(PTRACE_SINGLESTEP, this.tid, 0, 0);
       const stop = this.wait();
       // A CPU-time interruption came before the instruction, so step again.
       if (stop === 'stop' || (stop === 'signal' && this.signal === SIGXCPU)) continue;
+      if (this.handlesTrap(stop)) continue;
       return stop === 'signal' && this.signal === SIGTRAP ? null : stop;
     }
+  }
+
+  private handlesTrap(stop: Stop | null): boolean {
+    return stop === 'signal' && this.signal === SIGTRAP && this.traps?.onTrap(this) === true;
   }
 
   /** Resumes the thread without waiting for it. */

@@ -68,6 +68,7 @@ export function runWithin(
   let hasTimedOut = false;
   const job: Job = {
     name,
+    isTool: true,
     onOutput(_, text) {
       printed = `${printed}${text}`.slice(-MAX_OUTPUT);
     },

@@ -1,15 +1,9 @@
 import { wordAt } from '../../disk/elf.ts';
-import { GoTable, MODULE } from '../../symbols/go-table.ts';
+import { funcDataIn, GoTable, MODULE } from '../../symbols/go-table.ts';
 import type { AddressSpace } from '../address-space.ts';
 
 /** Offsets in `runtime.moduledata` before Go 1.16: the slice of the whole table, and that of its index. */
 const OLD_MODULE = { length: 8, index: 24 };
-
-/** The offset of `gofunc` in `runtime.moduledata`, by the Go release that moved it there. */
-const FUNC_DATA = { 18: 304, 20: 320, 27: 344 };
-
-/** Offsets in `runtime.moduledata` since Go 1.27, which inserted the length of the type descriptors. */
-const TYPES = { start: 296, descriptorBytes: 304, end: 312 };
 
 /** A view of 64-bit words as their lower and upper halves. Scanning it is many times faster than calling `wordAt`. */
 export function halvesOf(data: Buffer): Int32Array {
@@ -36,10 +30,11 @@ export function loadedGoTable(memory: AddressSpace, data: Buffer): GoTable | nul
     if (layout < 2 || GoTable.namesOffsetIn(start) !== distance) continue;
     const end = field(MODULE.functions) + field(MODULE.functionBytes);
     if (layout < 18) return readTable(header, end - header, 0);
-    // Go 1.27 has the same magic number as Go 1.20. Before it, these three words were addresses.
-    const hasLength = field(TYPES.descriptorBytes) <= field(TYPES.end) - field(TYPES.start);
-    const release = layout < 20 ? 18 : hasLength ? 27 : 20;
-    return new GoTable(memory.read(header, end - header), field(MODULE.text), field(FUNC_DATA[release]));
+    return new GoTable(
+      memory.read(header, end - header),
+      field(MODULE.text),
+      funcDataIn(data.subarray(at), layout),
+    );
   }
   return null;
 }

@@ -74,4 +74,6 @@ export const INSTRUCTIONS: Instructions = {
   isPause: (bytes) => PAUSES.includes(bytes.readUInt32LE(0)),
   // udf #0
   stop: () => new Uint8Array(length),
+  // brk #0, and TRAP_BRKPT
+  breakpoint: { bytes: Uint8Array.of(0x00, 0x00, 0x20, 0xd4), code: 1, advance: 0 },
 };

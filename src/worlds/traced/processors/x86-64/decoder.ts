@@ -45,6 +45,7 @@ export class X86Decoder implements Decoder {
       case iced.FlowControl.IndirectBranch:
         return { length, flow: 'indirect' };
       case iced.FlowControl.Call:
+        return instruction.isCallNear ? { length, flow: 'call', target: target() } : { length, flow: 'call' };
       case iced.FlowControl.IndirectCall:
         return { length, flow: 'call' };
       case iced.FlowControl.Return:

@@ -123,4 +123,6 @@ export const INSTRUCTIONS: Instructions = {
     bytes.set(UD2);
     return bytes;
   },
+  // int3, and SI_KERNEL
+  breakpoint: { bytes: Uint8Array.of(0xcc), code: 0x80, advance: 1 },
 };
