@@ -1,0 +1,107 @@
+import { withElfTables } from '../../disk/elf.ts';
+import type { CompiledFunction } from '../compiled-function.ts';
+import { supplementaryFileOf } from '../debug-file.ts';
+import { demangle } from '../demangle.ts';
+import type { AddressRange } from '../frame-ranges.ts';
+import { SymbolTable } from '../symbol-table.ts';
+import { Declarations } from './declarations.ts';
+import { TAG } from './entry.ts';
+import { type Instance, instancesOf } from './instances.ts';
+import { LineTable, type Row } from './line-table.ts';
+import { readSections } from './sections.ts';
+import { SourceFunctions } from './source-functions.ts';
+import { compile, type UnitSources } from './spans.ts';
+import { DebugInfo, type Unit } from './unit.ts';
+
+/** DW_LANG_Assembly and DW_LANG_Mips_Assembler, which assemblers use for all architectures. */
+const ASSEMBLY: readonly (number | undefined)[] = [0x31, 0x8001];
+
+/**
+ * Yields the functions that a file's DWARF describes, one compilation unit at a time. If the linker has merged identical
+ * functions, they have the same ranges. `root` is the root directory of the container image that contains the file.
+ * @throws RangeError if the data is damaged or has an unknown format.
+ */
+export function* dwarfFunctions(debugFile: string, root?: string): Generator<CompiledFunction> {
+  const path = supplementaryFileOf(debugFile, root);
+  const supplementary = path === null ? null : new DebugInfo(readSections(path), null);
+  const reader = new FunctionReader(debugFile);
+  for (const unit of new DebugInfo(readSections(debugFile), supplementary).units()) {
+    const isCompiled = unit.tag === TAG.compileUnit || unit.tag === TAG.skeletonUnit;
+    if (isCompiled && !ASSEMBLY.includes(unit.root.language?.raw)) yield* reader.functionsOf(unit);
+  }
+}
+
+class FunctionReader {
+  private readonly path: string;
+  private readonly declarations = new Declarations();
+  private readonly sources = new SourceFunctions();
+  private symbols: SymbolTable | undefined;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  *functionsOf(unit: Unit): Generator<CompiledFunction> {
+    const header = this.declarations.lineHeaderOf(unit);
+    if (header === null) return;
+    const { sections } = unit.file;
+    const lines = new LineTable(header, sections);
+    if (lines.sequences.length === 0) return;
+    const unitSources: UnitSources = {
+      isGcc: unit.string(unit.root.producer).startsWith('GNU'),
+      pathOf: (file) => header.path(file),
+      sourceOf: ({ origin }, guessFile) => this.sources.declared(this.declarations.of(origin), guessFile),
+    };
+    const described = new Set<number>();
+    let isComplete = false;
+    for (const instances of instancesOf(unit)) {
+      const ranges = entryFirst(instances[0]!).filter(
+        ({ start, end }) => start < end && sections.isCode(start, end),
+      );
+      if (ranges.length === 0) continue;
+      for (const { start } of ranges) described.add(start);
+      isComplete ||= this.declarations.of(instances[0]!.origin).file !== '';
+      const rows = ranges.toSorted((a, b) => a.start - b.start).flatMap((range) => lines.rowsIn(range));
+      yield compile(instances, ranges, rows, unitSources);
+    }
+    this.declarations.forget(unit);
+    // LLVM's line tables describe only functions that have inlined others. The rest of a split unit is in another file.
+    if (!isComplete) yield* this.undescribedFunctions(lines, described, unit.root.name === undefined);
+  }
+
+  private *undescribedFunctions(
+    lines: LineTable,
+    described: ReadonlySet<number>,
+    isSplit: boolean,
+  ): Generator<CompiledFunction> {
+    for (const sequence of lines.sequences) {
+      let next = 0;
+      for (const { start, file, line } of lines.rowsIn(sequence)) {
+        if (start < next) continue;
+        this.symbols ??= withElfTables(this.path, (elf) => new SymbolTable(elf))!;
+        const symbol = this.symbols.at(start);
+        if (symbol === null) continue;
+        next = symbol.end;
+        if (symbol.start !== start || symbol.end > sequence.end || described.has(start)) continue;
+        const name = demangle(symbol.name).replace(/\..*/, '');
+        // Inlined copies of the function have neither a scope nor a line, and must be equal to this copy.
+        const source = isSplit
+          ? this.sources.named(name, file, line)
+          : this.sources.named(name.replace(/.*::/, ''), file, 0);
+        const range = { start, end: symbol.end };
+        const isOwn = (row: Row): boolean => row.isStatement && row.line > 0 && row.file === file;
+        const spans = [{ ...range, line }, ...lines.rowsIn(range).filter(isOwn)].map((row) => ({
+          start: row.start,
+          end: Math.min(row.end, range.end),
+          function: source,
+          line: row.line,
+        }));
+        yield { source, ranges: [range], spans, inlined: [] };
+      }
+    }
+  }
+}
+
+function entryFirst({ ranges, entry }: Instance): AddressRange[] {
+  return ranges.toSorted((a, b) => Number(b.start === entry) - Number(a.start === entry));
+}
