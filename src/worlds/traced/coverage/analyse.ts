@@ -54,7 +54,7 @@ function build(elf: ElfTables, functions: Iterable<CompiledFunction>, scope: Sco
     );
     if (segment !== undefined && compiled.ranges.length > 0) builder.add(compiled, segment);
   }
-  return builder.isEmpty ? null : builder.finish();
+  return builder.finish();
 }
 
 /** The sections with machine code. Neighbours are merged, because the cold part of a function may be in another section. */

@@ -1,3 +1,4 @@
+import { lowerBound } from '../../../core/binary-search.ts';
 import type { Decoded, Decoder } from '../processors/processor.ts';
 import type { AddressRange } from '../symbols/frame-ranges.ts';
 
@@ -50,6 +51,7 @@ export function basicBlocks(
       at += length;
     }
   }
+  const isCode = reachable(positions, instructions, [...ranges.map(({ start }) => start), ...lineStarts]);
   const blocks: Block[] = [];
   let reachedTargets = 0;
   /** Whether the instruction follows a jump, and only an unknown edge leads to it, as for a landing pad or padding. */
@@ -61,8 +63,32 @@ export function basicBlocks(
     isDetached = !isTarget && (isDetached || previous?.flow === 'end' || previous?.flow === 'indirect');
     const followsBranch = previous === undefined || previous.flow !== 'next' || previous.target !== undefined;
     if (!isTarget && !followsBranch && !((hasJumpTable || isDetached) && lineStarts.has(at))) continue;
-    const mayBeData = !isTarget && constants.some((start) => at >= start && at < start + CONSTANT_BYTES);
-    blocks.push({ first: i, mayBeData });
+    const isConstant = !isTarget && constants.some((start) => at >= start && at < start + CONSTANT_BYTES);
+    blocks.push({ first: i, mayBeData: isConstant || isCode[i] === 0 });
   }
   return reachedTargets === targets.size ? { positions, instructions, blocks } : null;
+}
+
+/** Marks the instructions that direct control flow reaches from the positions in `pending`. Assembly may have data in between. */
+function reachable(
+  positions: readonly number[],
+  instructions: readonly Decoded[],
+  pending: number[],
+): Uint8Array {
+  const isReached = new Uint8Array(positions.length);
+  for (let at: number | undefined; (at = pending.pop()) !== undefined;)
+    for (let i = lowerBound(positions, at); positions[i] === at && isReached[i] === 0; i++) {
+      isReached[i] = 1;
+      const { length, flow, target } = instructions[i]!;
+      at += length;
+      if (target !== undefined) pending.push(target);
+      // A call to a later instruction of the function passes the address of the data that follows the call.
+      const skipsData =
+        flow === 'call' &&
+        target !== undefined &&
+        target > at &&
+        positions[lowerBound(positions, target)] === target;
+      if (flow === 'end' || flow === 'indirect' || skipsData) break;
+    }
+  return isReached;
 }

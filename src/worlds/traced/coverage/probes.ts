@@ -1,10 +1,11 @@
 import { lowerBound } from '../../../core/binary-search.ts';
-import { firstCounters, type ProgramTable } from '../../../core/code-coverage/program-table.ts';
+import type { ProgramTable } from '../../../core/code-coverage/program-table.ts';
 import { mix } from '../../../core/coverage/feature-hash.ts';
 import type { Decoded, Decoder } from '../processors/processor.ts';
-import type { CompiledFunction, SourceFunction } from '../symbols/compiled-function.ts';
+import type { CompiledFunction } from '../symbols/compiled-function.ts';
 import { basicBlocks, type Listing } from './basic-blocks.ts';
-import type { Description, Scope } from './scope.ts';
+import { type Entry, FunctionEntries } from './function-entries.ts';
+import type { Scope } from './scope.ts';
 
 /** The places for breakpoints in a file, and what a hit at each shows. */
 export interface Probes {
@@ -25,72 +26,57 @@ export interface CodeSegment {
   readonly decoder: Decoder;
 }
 
-/** A function of the source, as far as it has been seen. Its counters have temporary numbers. */
-interface Entry {
-  readonly source: SourceFunction;
-  readonly description: Description;
-  /** By line; 0 stands for the function itself. */
-  readonly counters: Map<number, number>;
-  readonly inlined: Set<Entry>;
-  readonly calledAddresses: Set<number>;
-  /** The hashes of its own copies, and of the inlined ones, which also change with their callers. */
-  readonly digests: [own: number, inlined: number];
-}
-
 /** Collects the compiled functions of a program, and derives its table and its probes. */
 export class ProbeBuilder {
-  private readonly scope: Scope;
-  private readonly entries = new Map<string, Entry>();
-  private readonly entryOfSource = new WeakMap<SourceFunction, Entry | null>();
-  private readonly entryAtAddress = new Map<number, Entry>();
+  private readonly entries: FunctionEntries;
   private readonly offsets: number[] = [];
   private readonly firsts: number[] = [];
   private readonly counters: number[] = [];
-  private counterCount = 0;
 
   constructor(scope: Scope) {
-    this.scope = scope;
+    this.entries = new FunctionEntries(scope);
   }
 
-  get isEmpty(): boolean {
-    return this.offsets.length === 0;
-  }
-
-  add({ source, ranges: linked, spans: all, inlined }: CompiledFunction, code: CodeSegment): void {
-    const own = this.entryOf(source);
-    const spans = all.filter((span) => this.entryOf(span.function) !== null);
+  add(compiled: CompiledFunction, code: CodeSegment): void {
+    const { entries } = this;
+    const own = entries.of(compiled.source);
+    const spans = compiled.spans.filter((span) => entries.of(span.function) !== null);
     if (own === null && spans.length === 0) return;
-    if (own !== null) this.entryAtAddress.set(linked[0]!.start, own);
-    for (const [caller, callee] of inlined) {
-      const to = this.entryOf(callee);
-      if (to !== null) (this.entryOf(caller) ?? own)?.inlined.add(to);
-    }
+    if (own !== null) entries.byAddress.set(compiled.ranges[0]!.start, own);
     const { address } = code;
-    const ranges = linked.map(({ start, end }) => ({ start: start - address, end: end - address }));
-    const listing = basicBlocks(code.decoder, ranges, new Set(all.map(({ start }) => start - address)));
-    // The entry is an instruction in any case.
-    if (listing === null)
-      return void (own && this.addProbe(code.at + ranges[0]!.start, [this.counterOf(own, 0)]));
+    const ranges = compiled.ranges.map(({ start, end }) => ({ start: start - address, end: end - address }));
+    const lineStarts = new Set(compiled.spans.map(({ start }) => start - address));
+    const listing = basicBlocks(code.decoder, ranges, lineStarts);
+    const calleesOfLine = this.addInlinedCalls(compiled, own);
+    if (listing === null) {
+      // The entry is an instruction in any case, and stands for all functions in the code.
+      const all = new Set([own, ...spans.map((span) => entries.of(span.function))]);
+      const counters = [...all].flatMap((entry) => (entry === null ? [] : entries.counterOf(entry, 0)));
+      return this.addProbe(code.at + ranges[0]!.start, counters);
+    }
     const { positions, blocks } = listing;
     const blockOf = new Uint32Array(positions.length);
     for (const [i, { first }] of blocks.entries()) blockOf.fill(i, first, blocks[i + 1]?.first);
     const counters = blocks.map((): number[] => []);
     const owners = new Array<Entry | null>(positions.length).fill(null);
-    const count = (block: number, entry: Entry, line: number) => {
+    const count = (block: number, entry: Entry, line: number): void => {
       if (blocks[block]!.mayBeData) return;
-      const counter = this.counterOf(entry, line);
-      if (!counters[block]!.includes(counter)) counters[block]!.push(counter);
+      const counter = entries.counterOf(entry, line);
+      if (counters[block]!.includes(counter)) return;
+      counters[block]!.push(counter);
+      if (line > 0) count(block, entry, 0);
+      for (const callee of calleesOfLine.get(entry)?.get(line) ?? [])
+        count(block, callee, callee.source.line);
     };
     if (own !== null) count(blockOf[lowerBound(positions, ranges[0]!.start)]!, own, 0);
     for (const { start, end, line, function: owner } of spans) {
-      const entry = this.entryOf(owner)!;
+      const entry = entries.of(owner)!;
       const from = lowerBound(positions, start - address);
       if (positions[from] !== start - address) continue;
       const to = lowerBound(positions, end - address, from);
-      for (let block = blockOf[from]!; block <= blockOf[Math.max(from, to - 1)]!; block++) {
-        count(block, entry, 0);
+      for (let block = blockOf[from]!; block <= blockOf[Math.max(from, to - 1)]!; block++)
         count(block, entry, line);
-      }
+      for (let i = from; i < to && !entry.hasCall; i++) entry.hasCall = isCall(listing, i);
       if (line > 0) for (let i = from; i < to; i++) owners[i] ??= entry;
     }
     for (const [i, { first }] of blocks.entries())
@@ -98,43 +84,47 @@ export class ProbeBuilder {
     attribute(listing, owners, own, code);
   }
 
-  finish(): { readonly table: ProgramTable; readonly probes: Probes } {
-    const entries = [...this.entries.values()].filter(({ counters }) => counters.size > 0);
-    const indexOf = new Map(entries.map((entry, i) => [entry, i]));
-    const functions = entries.map(
-      ({ source, description, counters, inlined, calledAddresses, digests }, i) => {
-        const lines = [...counters.keys()].filter((line) => line > 0).sort((a, b) => a - b);
-        const callees = [...inlined, ...calledAddresses.values().map((at) => this.entryAtAddress.get(at)!)];
-        const calls = [...new Set(callees.map((callee) => indexOf.get(callee) ?? i))].filter(
-          (to) => to !== i,
-        );
-        const line = source.line || (lines[0] ?? 0);
-        return { ...description, file: source.file, line, lines, calls, digest: digests[0] || digests[1] };
-      },
-    );
-    const first = firstCounters(functions);
-    const renumbered = new Uint32Array(this.counterCount);
-    for (const [i, { counters }] of entries.entries())
-      for (const [k, line] of [0, ...functions[i]!.lines].entries())
-        renumbered[counters.get(line)!] = first[i]! + k;
-    const unit = functions.some(({ lines }) => lines.length > 0) ? 'lines' : 'functions';
-    return { table: { unit, functions }, probes: this.sortedProbes(renumbered) };
-  }
-
-  /** Merges probes with the same offset, since the linker may fold identical functions. */
-  private sortedProbes(renumbered: Uint32Array): Probes {
+  /** Returns null if there is nothing to measure. */
+  finish(): { readonly table: ProgramTable; readonly probes: Probes } | null {
+    const { table, renumbered, counterCount } = this.entries.finish();
+    if (counterCount === 0) return null;
     const order = Uint32Array.from(this.offsets.keys()).sort((a, b) => this.offsets[a]! - this.offsets[b]!);
     const [offsets, firsts] = [new Uint32Array(order.length), new Uint32Array(order.length + 1)];
     const counters = new Uint32Array(this.counters.length);
     let [count, length] = [0, 0];
     for (const i of order) {
-      if (count === 0 || offsets[count - 1] !== this.offsets[i]) offsets[count++] = this.offsets[i]!;
       const end = this.firsts[i + 1] ?? this.counters.length;
-      for (let k = this.firsts[i]!; k < end; k++) counters[length++] = renumbered[this.counters[k]!]!;
-      firsts[count] = length;
+      for (let k = this.firsts[i]!; k < end; k++) {
+        const counter = renumbered[this.counters[k]!]!;
+        if (counter < 0) continue;
+        // Probes with the same offset are merged, since the linker may fold identical functions.
+        if (count === 0 || offsets[count - 1] !== this.offsets[i]) offsets[count++] = this.offsets[i]!;
+        counters[length++] = counter;
+        firsts[count] = length;
+      }
     }
-    const { counterCount } = this;
-    return { offsets: offsets.slice(0, count), firsts: firsts.slice(0, count + 1), counters, counterCount };
+    const sorted = { offsets: offsets.slice(0, count), firsts: firsts.slice(0, count + 1) };
+    return { table, probes: { ...sorted, counters: counters.slice(0, length), counterCount } };
+  }
+
+  /** Returns the callees that count as run when the line of their call has run, by caller and line. */
+  private addInlinedCalls(
+    { inlined }: CompiledFunction,
+    own: Entry | null,
+  ): Map<Entry, Map<number, Set<Entry>>> {
+    const calleesOfLine = new Map<Entry, Map<number, Set<Entry>>>();
+    for (const [from, to, lossy] of inlined) {
+      const [caller, callee] = [this.entries.of(from), this.entries.of(to)];
+      if (callee === null) continue;
+      (caller ?? own)?.inlined.add(callee);
+      if (lossy !== undefined) this.entries.optimizedFiles.add(to.file);
+      if (caller !== null && lossy?.line)
+        calleesOfLine
+          .getOrInsertComputed(caller, () => new Map())
+          .getOrInsertComputed(lossy.line, () => new Set())
+          .add(callee);
+    }
+    return calleesOfLine;
   }
 
   private addProbe(offset: number, counters: readonly number[]): void {
@@ -142,30 +132,13 @@ export class ProbeBuilder {
     this.firsts.push(this.counters.length);
     for (const counter of counters) this.counters.push(counter);
   }
+}
 
-  private counterOf({ counters }: Entry, line: number): number {
-    let counter = counters.get(line);
-    if (counter === undefined) counters.set(line, (counter = this.counterCount++));
-    return counter;
-  }
-
-  private entryOf(source: SourceFunction): Entry | null {
-    let entry = this.entryOfSource.get(source);
-    if (entry !== undefined) return entry;
-    const description = this.scope(source);
-    entry =
-      description &&
-      this.entries.getOrInsertComputed(`${source.file}:${source.line} ${source.name}`, () => ({
-        source,
-        description,
-        counters: new Map(),
-        inlined: new Set(),
-        calledAddresses: new Set(),
-        digests: [0, 0],
-      }));
-    this.entryOfSource.set(source, entry);
-    return entry;
-  }
+/** Includes tail calls. */
+function isCall({ positions, instructions }: Listing, index: number): boolean {
+  const { flow, target } = instructions[index]!;
+  if (flow === 'call' || flow === 'indirect') return true;
+  return target !== undefined && positions[lowerBound(positions, target)] !== target;
 }
 
 /** Adds each instruction to the digest and the calls of the function to which it belongs. */

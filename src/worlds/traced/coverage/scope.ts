@@ -72,7 +72,7 @@ export function goScope(main: string, runtime: string): Scope {
 /** The scope of C, C++ and Rust, with or without source files. */
 export const nativeScope: Scope = ({ name, file }) => {
   const isRuntime = file === '' ? RUNTIME_SYMBOL.test(name) : NATIVE_RUNTIME.test(file);
-  if (isRuntime || GENERATED_NATIVE.test(file)) return null;
+  if (isRuntime || name === '' || GENERATED_NATIVE.test(file)) return null;
   const namespace = /^(\w+)::/.exec(name)?.[1];
   const isRust = file.endsWith('.rs');
   const unit = file === '' ? (namespace ?? '') : isRust && namespace ? namespace : dirname(file);

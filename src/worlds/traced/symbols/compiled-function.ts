@@ -2,7 +2,7 @@ import type { AddressRange } from './frame-ranges.ts';
 
 /** A function in the source. Its inlined copies and its instances for other types have equal fields. */
 export interface SourceFunction {
-  /** The qualified name, without parameters and type arguments. */
+  /** The qualified name, without parameters and type arguments. '' if the compiler has written the function. */
   readonly name: string;
   /** The path as the compiler recorded it, or '' if only a symbol is known. */
   readonly file: string;
@@ -27,6 +27,15 @@ export interface CompiledFunction {
   readonly ranges: readonly AddressRange[];
   /** In any order. They may overlap, as the spans of an inlined function and of its caller do. */
   readonly spans: readonly CodeSpan[];
-  /** The calls that were inlined. */
-  readonly inlined: readonly (readonly [caller: SourceFunction, callee: SourceFunction])[];
+  readonly inlined: readonly InlinedCall[];
 }
+
+/**
+ * `lossy` is set if the compiler may also inline a call, or a path through it, without leaving an instruction. The callee then counts
+ * as run when that line of the caller has run, unless the line is 0.
+ */
+export type InlinedCall = readonly [
+  caller: SourceFunction,
+  callee: SourceFunction,
+  lossy?: { readonly line: number },
+];

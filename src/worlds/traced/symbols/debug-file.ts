@@ -36,7 +36,9 @@ export function debugFileOf(path: string, root = '/'): string | null {
 }
 
 /** Returns the file into which dwz has moved the entries that several debug files share. Null if there is none of the same build. */
-export function supplementaryFileOf(debugFile: string, root = '/'): string | null {
+export function supplementaryFileOf(debugFile: string): string | null {
+  // A debug file of a container image is in the image's debug directory.
+  const root = debugFile.slice(0, debugFile.lastIndexOf(`${DEBUG_DIRECTORY}/`) + 1) || '/';
   return inspect(debugFile, (elf) => {
     const link = linkOf(elf, '.gnu_debugaltlink');
     if (link === null) return null;

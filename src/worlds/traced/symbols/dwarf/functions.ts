@@ -18,11 +18,11 @@ const ASSEMBLY: readonly (number | undefined)[] = [0x31, 0x8001];
 
 /**
  * Yields the functions that a file's DWARF describes, one compilation unit at a time. If the linker has merged identical
- * functions, they have the same ranges. `root` is the root directory of the container image that contains the file.
+ * functions, they have the same ranges.
  * @throws RangeError if the data is damaged or has an unknown format.
  */
-export function* dwarfFunctions(debugFile: string, root?: string): Generator<CompiledFunction> {
-  const path = supplementaryFileOf(debugFile, root);
+export function* dwarfFunctions(debugFile: string): Generator<CompiledFunction> {
+  const path = supplementaryFileOf(debugFile);
   const supplementary = path === null ? null : new DebugInfo(readSections(path), null);
   const reader = new FunctionReader(debugFile);
   for (const unit of new DebugInfo(readSections(debugFile), supplementary).units()) {
@@ -35,6 +35,8 @@ class FunctionReader {
   private readonly path: string;
   private readonly declarations = new Declarations();
   private readonly sources = new SourceFunctions();
+  /** The line and the name of the function at each address. */
+  private readonly emitted = new Map<number, string>();
   private symbols: SymbolTable | undefined;
 
   constructor(path: string) {
@@ -60,8 +62,14 @@ class FunctionReader {
       );
       if (ranges.length === 0) continue;
       for (const { start } of ranges) described.add(start);
-      isComplete ||= this.declarations.of(instances[0]!.origin).file !== '';
+      const { file, line, name } = this.declarations.of(instances[0]!.origin);
+      isComplete ||= file !== '';
+      // GNU ld points the discarded copies of an inline function or a template at the copy that it keeps.
+      if (this.emitted.get(ranges[0]!.start) === `${line} ${name}`) continue;
       const rows = ranges.toSorted((a, b) => a.start - b.start).flatMap((range) => lines.rowsIn(range));
+      // gold relocates a discarded function to its offset in its section, which may be the address of other code.
+      if (rows.length === 0) continue;
+      this.emitted.set(ranges[0]!.start, `${line} ${name}`);
       yield compile(instances, ranges, rows, unitSources);
     }
     this.declarations.forget(unit);

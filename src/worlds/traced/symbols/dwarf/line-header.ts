@@ -53,13 +53,17 @@ export class LineHeader {
   path(index: number): string {
     const file = this.files[index];
     if (!file?.path) return '';
-    return (this.paths[index] ??= [
-      file.directory === 0 ? '' : (this.directories[file.directory]?.path ?? ''),
-      file.path,
-    ].reduce(
-      (base, part) => (posix.isAbsolute(part) ? posix.normalize(part) : posix.join(base, part)),
+    return (this.paths[index] ??= this.resolve(file));
+  }
+
+  private resolve(file: PathEntry): string {
+    // A prefix map such as Debian's replaces the root of the sources with `.`, in all paths that were absolute.
+    const isRooted = (path: string): boolean =>
+      posix.isAbsolute(path) || (path.startsWith('./') && this.compilationDirectory.startsWith('.'));
+    return [file.directory === 0 ? '' : (this.directories[file.directory]?.path ?? ''), file.path].reduce(
+      (base, part) => (isRooted(part) ? posix.normalize(part) : posix.join(base, part)),
       this.compilationDirectory,
-    ));
+    );
   }
 }
 

@@ -29,13 +29,14 @@ interface Sequence extends AddressRange {
   readonly at: number;
 }
 
-/** The line number program of a unit (DWARF 5, section 6.2). Only the rows of one sequence are in memory at a time. */
+/** The line number program of a unit (DWARF 5, section 6.2). Its rows are decoded on demand. */
 export class LineTable {
   /** Sorted by address, without discarded code. */
   readonly sequences: Sequence[] = [];
   private readonly header: LineHeader;
   private readonly bytes: Buffer;
-  private current: { readonly sequence: Sequence; readonly rows: readonly Row[] } | null = null;
+  /** The rows of the sequences that contain several functions. */
+  private readonly shared = new Map<Sequence, Row[]>();
 
   constructor(header: LineHeader, { line, isCode }: Sections) {
     this.header = header;
@@ -51,14 +52,11 @@ export class LineTable {
   /** Returns the rows of a range of a function, sorted by address. */
   rowsIn({ start, end }: AddressRange): Row[] {
     const { sequences } = this;
-    const sequence = sequences[lastAtMost(sequences.length, (i) => sequences[i]!.start, start)];
+    const sequence = sequences[lastAtMost(sequences.length, (i) => sequences[i]!.start, end - 1)];
     if (sequence === undefined || start >= sequence.end) return [];
-    if (this.current?.sequence !== sequence) {
-      const rows: Row[] = [];
-      this.run(new Cursor(this.bytes, sequence.at), rows);
-      this.current = { sequence, rows };
-    }
-    const { rows } = this.current;
+    const rows = this.shared.get(sequence) ?? [];
+    if (rows.length === 0) this.run(new Cursor(this.bytes, sequence.at), rows);
+    if (start > sequence.start || end < sequence.end) this.shared.set(sequence, rows);
     const firstFrom = (address: number): number =>
       lastAtMost(rows.length, (i) => rows[i]!.start, address - 1) + 1;
     return rows.slice(firstFrom(start), firstFrom(end));

@@ -15,7 +15,7 @@ export class SourceFunctions {
     const isScoped = scope !== '' && !scope.includes('{impl#');
     // Demangling is slow, and the symbols of a generic function differ by type, so its first instance names it.
     const source = this.intern(file || guessFile(), line, `${scope}::${name}`, () =>
-      isScoped ? fromScope(declaration) : fromSymbol(declaration),
+      isImplicit(declaration) ? '' : isScoped ? fromScope(declaration) : fromSymbol(declaration),
     );
     if (file !== '') this.byDeclaration.set(declaration, source);
     return source;
@@ -31,6 +31,14 @@ export class SourceFunctions {
       .getOrInsertComputed(file, () => new Map())
       .getOrInsertComputed(`${line}${key}`, () => ({ name: nameOf(), file, line }));
   }
+}
+
+/** Whether the compiler has written a C++ function, such as a default constructor. GCC also marks lambdas and coroutines as artificial. */
+function isImplicit({ isArtificial, scope, name }: Declaration): boolean {
+  return (
+    isArtificial &&
+    (/^$|^~|^operator=$|^__|^_GLOBAL_|^_FUN$/.test(name) || `::${scope}`.endsWith(`::${name}`))
+  );
 }
 
 function fromScope({ scope, name }: Declaration): string {

@@ -1,5 +1,5 @@
 import { firstIndex } from '../../../../core/binary-search.ts';
-import type { CodeSpan, CompiledFunction, SourceFunction } from '../compiled-function.ts';
+import type { CodeSpan, CompiledFunction, InlinedCall, SourceFunction } from '../compiled-function.ts';
 import type { AddressRange } from '../frame-ranges.ts';
 import type { Instance } from './instances.ts';
 import type { Row } from './line-table.ts';
@@ -23,7 +23,7 @@ export function compile(
   const sources = new Map<Instance, SourceFunction>();
   let files: Map<Instance, string> | undefined;
   const spans: CodeSpan[] = [];
-  const calls = new Map<SourceFunction, Set<SourceFunction>>();
+  const inlined: InlinedCall[] = [];
   const add = ({ start, end }: AddressRange, source: SourceFunction, line: number): void => {
     if (ranges.some((range) => start >= range.start && start < range.end && end <= range.end))
       spans.push({ start, end, function: source, line });
@@ -33,26 +33,25 @@ export function compile(
     const source = unit.sourceOf(instance, guessFile);
     sources.set(instance, source);
     const caller = instance.caller && sources.get(instance.caller)!;
-    if (caller !== null) calls.getOrInsertComputed(caller, () => new Set()).add(source);
     // A line that consists of an inlined call has no row.
-    const hasCallLine = instance.callLine > 0 && unit.pathOf(instance.callFile) === caller?.file;
+    const callLine = unit.pathOf(instance.callFile) === caller?.file ? instance.callLine : 0;
+    // Every path through an inlined call passes its entry, but only GCC records that.
+    const hasEntry = unit.isGcc && instance.entry !== null;
+    if (caller !== null) inlined.push([caller, source, { line: hasEntry ? 0 : callLine }]);
     for (const range of caller === null ? ranges : placesOf(instance)) {
       add(range, source, source.line);
-      if (caller !== null) add(range, caller, hasCallLine ? instance.callLine : 0);
+      if (caller !== null) add(range, caller, callLine);
     }
   }
-  const all = [...new Set(sources.values())];
+  const byFile = Map.groupBy(new Set(sources.values()), ({ file }) => file);
   for (const [index, row] of rows.entries()) {
     if (!row.isStatement || row.line === 0) continue;
     let owner: Instance | null = owners[index]!;
     while (owner !== null && sources.get(owner)!.file !== row.file) owner = owner.caller;
     const active = owner && sources.get(owner)!;
-    const source = unit.isGcc ? enclosingFunction(row, active, all) : active;
+    const source = unit.isGcc ? enclosingFunction(row.line, active, byFile.get(row.file) ?? []) : active;
     if (source !== null) add(row, source, row.line);
   }
-  const inlined = [...calls].flatMap(([caller, callees]) =>
-    [...callees].map((each) => [caller, each] as const),
-  );
   return { source: sources.get(instances[0]!)!, ranges, spans, inlined };
 }
 
@@ -94,13 +93,13 @@ function guessFiles(
 
 /** Returns the function that begins last before a line, unless that is a lambda within the function at the row's address. */
 function enclosingFunction(
-  { file, line }: Row,
+  line: number,
   active: SourceFunction | null,
-  all: readonly SourceFunction[],
+  inFile: readonly SourceFunction[],
 ): SourceFunction | null {
   let best = active !== null && active.line <= line ? active : null;
-  for (const each of all) {
-    if (each.line > line || each.line <= (best?.line ?? 0) || each.file !== file) continue;
+  for (const each of inFile) {
+    if (each.line > line || each.line <= (best?.line ?? 0)) continue;
     if (active === null || !each.name.startsWith(`${active.name}::`)) best = each;
   }
   return best ?? active;
