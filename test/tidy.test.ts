@@ -69,7 +69,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/worlds/stdio': [...UNDER_WORLDS, ...worlds('servers')],
   'src/worlds/local': [...UNDER_WORLDS, ...worlds('servers')],
   'src/worlds/remote': [...UNDER_WORLDS, ...worlds('servers')],
-  'src/worlds/traced': [...UNDER_WORLDS, ...worlds('sim', 'node', 'servers', 'local', 'stdio')],
+  'src/worlds/traced': [
+    ...UNDER_WORLDS,
+    'src/core/code-coverage',
+    ...worlds('sim', 'node', 'servers', 'local', 'stdio'),
+  ],
   'src/worlds/compose': [...UNDER_WORLDS, 'src/core/spec', ...worlds('servers', 'local')],
   'src/systems': ['histories', ...BASICS, ...worlds('servers', 'stdio/maelstrom')],
   'src/store': ['histories', 'checkers', 'src/core', 'src/version.ts'],

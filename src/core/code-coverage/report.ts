@@ -42,7 +42,7 @@ export interface ProgramFunction {
 
 export interface FunctionCoverage extends ProgramFunction {
   readonly hasRun: boolean;
-  /** Those of its `lines` that never ran. */
+  /** The elements of `lines` that never ran. */
   readonly missed: readonly number[];
   /** The ID of a stored run that reaches it, if there is one. */
   readonly run?: string | undefined;
