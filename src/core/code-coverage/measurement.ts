@@ -21,8 +21,8 @@ export interface ActiveMeasurement {
   readonly writer: string;
 }
 
-/** A file that turns a measurement off. */
-const CANCELLED = 'cancelled';
+/** Files that turn a measurement off, and that record that its servers work with breakpoints. */
+const [CANCELLED, TOLERATED] = ['cancelled', 'tolerated'];
 
 const requested = new AsyncLocalStorage<Measurement | undefined>();
 let active: ActiveMeasurement | undefined;
@@ -42,9 +42,16 @@ export function requestedMeasurement(): Measurement | undefined {
   return measurement && !existsSync(join(measurement.directory, CANCELLED)) ? measurement : undefined;
 }
 
-/** Turns the requested measurement off in all threads, because this program behaves differently with breakpoints. */
-export function cancelMeasurement(name: string): void {
-  const { directory } = requested.getStore()!;
+export function isTolerated({ directory }: Measurement): boolean {
+  return existsSync(join(directory, TOLERATED));
+}
+
+export function markTolerated({ directory }: Measurement): void {
+  writeFileSync(join(directory, TOLERATED), '');
+}
+
+/** Turns a measurement off in all threads, because this program behaves differently with breakpoints. */
+export function cancelMeasurement({ directory }: Measurement, name: string): void {
   writeFileSync(join(directory, CANCELLED), '');
   new HitLog(directory).append('', { unmeasured: { name, reason: 'reads its code' } });
 }

@@ -1,10 +1,4 @@
-import { basename } from 'node:path';
-import {
-  beginMeasuring,
-  cancelMeasurement,
-  requestedMeasurement,
-  withMeasurement,
-} from '../../core/code-coverage/measurement.ts';
+import { beginMeasuring, requestedMeasurement } from '../../core/code-coverage/measurement.ts';
 import { countOperationsAndFaults } from '../../core/controller/activity.ts';
 import { hasBootCrash } from '../../core/controller/boot-crash.ts';
 import type { EventListener } from '../../core/controller/interpreter.ts';
@@ -47,6 +41,7 @@ import { monitoredWorld, withResults } from './monitor.ts';
 import { type FunctionTestListeners, performFunctionTest } from './perform-function-test.ts';
 import { ProgramLedger } from './program-ledger.ts';
 import type { Resumable } from './resumable.ts';
+import { despiteSelfTests } from './self-tests.ts';
 import { TestMonitors } from './test-monitors.ts';
 import { planFor } from './test-plan.ts';
 
@@ -94,7 +89,11 @@ async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListene
 }
 
 async function performSystemTest(resolved: SystemTest, listeners: PerformListeners): Promise<UnjudgedRun> {
-  const run = await performFirst(resolved, listeners);
+  const run = await despiteSelfTests(
+    resolved.spec.system,
+    () => performOnce(resolved, listeners, {}),
+    listeners.onRestart,
+  );
   if (run.isTooCostly || listeners.prefixSignal?.aborted) return run;
   if (await isRejected(resolved, run, listeners)) throw new StartError(run.startError);
   if (run.questions === undefined || !isSimulated(resolved.spec.world) || listeners.halt) return run;
@@ -107,24 +106,6 @@ async function performSystemTest(resolved: SystemTest, listeners: PerformListene
     return repetition;
   });
   return { ...answered, cpu };
-}
-
-/** Gives up the measurement of coverage if the servers start only without it, as a program does that checksums its own code. */
-async function performFirst(test: SystemTest, listeners: PerformListeners): Promise<UnjudgedRun> {
-  const first = performOnce(test, listeners, {});
-  const starts = (run: Promise<UnjudgedRun>) =>
-    run.then(
-      ({ startError }) => startError === undefined,
-      (error) => !(error instanceof StartError),
-    );
-  if (requestedMeasurement() === undefined || (await starts(first))) return first;
-  const spec = { ...test.spec, timeLimit: SECOND, recovery: 0, settle: 0 };
-  const control = () =>
-    performAgain({ ...test, spec }, { ...listeners, snapshots: undefined }, { isControl: true });
-  if (!(await starts(withMeasurement(undefined, control)))) return first;
-  cancelMeasurement(basename(test.spec.system));
-  listeners.onRestart?.();
-  return performOnce(test, listeners, {});
 }
 
 /** Whether a failed check has ended the boot under other seeds too, as it does if a server rejects its configuration. */

@@ -13,6 +13,8 @@ export interface Campaign {
   readonly expect: 'valid' | 'bugs-found';
   /** The cluster sizes that the user has chosen for a general campaign. */
   readonly sizes?: readonly number[] | undefined;
+  /** The directory of the release from which a general campaign tests upgrades. */
+  readonly upgradeFrom?: string | undefined;
   /** The variants that a general campaign cannot run with the installed versions, each with the reason. */
   readonly omitted?: readonly string[] | undefined;
   /** General campaigns with the same series differ only in their seeds and budgets, and learn from each other. */

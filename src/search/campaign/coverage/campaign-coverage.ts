@@ -45,8 +45,12 @@ export class CampaignCoverage {
     this.file = series === undefined ? undefined : learnedCoverageFile(results.store.folder, series);
     this.earlier = this.file?.read() ?? NOTHING_LEARNED;
     this.gains = [...this.earlier.gains];
+    const { tests, upgradeFrom } = results.campaign;
     this.tally = new CoverageTally({
-      ...coverageOptionsOf(results.campaign.tests.map(({ resolved }) => resolved)),
+      ...coverageOptionsOf(
+        tests.map(({ resolved }) => resolved),
+        upgradeFrom,
+      ),
       onProgram: (program) => this.inherit(program, this.earlier),
     });
     this.journal = new CoverageJournal(results.folder.path);

@@ -121,6 +121,7 @@ export function generalCampaign(known: Registry, options: GeneralOptions): Campa
     stop: { time },
     expect: 'valid',
     sizes: nodes,
+    upgradeFrom,
   };
 }
 
