@@ -9,7 +9,7 @@ import { goFunctions } from '../symbols/go-functions.ts';
 import { GoTable } from '../symbols/go-table.ts';
 import { SymbolTable } from '../symbols/symbol-table.ts';
 import { type CodeSegment, ProbeBuilder, type Probes } from './probes.ts';
-import { goScope, nativeScope, type Scope } from './scope.ts';
+import { goScope, isIgnoredNativeFile, nativeScope, type Scope } from './scope.ts';
 
 const SHF_EXECINSTR = 4;
 
@@ -33,11 +33,22 @@ export function analyse(path: string, debugFile: string | null): Analysis | null
       const fileOf = (wanted: string) => declared.find(({ name }) => name === wanted)?.file ?? '';
       return build(elf, goFunctions(elf, go), goScope(fileOf('main.main'), fileOf('runtime.main')));
     }
-    const withLines = debugFile === null ? null : build(elf, dwarfFunctions(debugFile), nativeScope);
+    const described = debugFile === null ? [] : dwarfFunctions(debugFile, isIgnoredNativeFile);
+    const withLines = withOwnMain(build(elf, described, nativeScope));
     // A release build may have debug information only from its runtime, or from a dependency.
     if (withLines?.table.functions.some(({ isLibrary }) => !isLibrary)) return withLines;
     return build(elf, symbolFunctions(elf), nativeScope) ?? withLines;
   });
+}
+
+/** `cargo install` builds a server among its dependencies. The package of `main`, and those named after it, are the server's own. */
+function withOwnMain(analysis: Analysis | null): Analysis | null {
+  const main = analysis?.table.functions.find(({ name }) => /^(?:\w+::)?main$/.test(name));
+  if (analysis === null || !main?.isLibrary) return analysis;
+  const functions = analysis.table.functions.map(({ isLibrary, ...rest }) =>
+    isLibrary && !rest.package.startsWith(main.package) ? { ...rest, isLibrary } : rest,
+  );
+  return { ...analysis, table: { ...analysis.table, functions } };
 }
 
 function build(elf: ElfTables, functions: Iterable<CompiledFunction>, scope: Scope): Analysis | null {

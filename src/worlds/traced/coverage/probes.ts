@@ -52,7 +52,8 @@ export class ProbeBuilder {
       // The entry is an instruction in any case, and stands for all functions in the code.
       const all = new Set([own, ...spans.map((span) => entries.of(span.function))]);
       const counters = [...all].flatMap((entry) => (entry === null ? [] : entries.counterOf(entry, 0)));
-      return this.addProbe(code.at + ranges[0]!.start, counters);
+      this.addProbe(code.at + ranges[0]!.start, counters);
+      return;
     }
     const { positions, blocks } = listing;
     const blockOf = new Uint32Array(positions.length);

@@ -31,8 +31,9 @@ const GENERATED_GO =
 const GO_WRAPPER = /\.(?:go|defer)wrap\d+$|·dwrap·|-fm$|^type[.:]|\.glob\.\.stub|\.map\.init\.\d+$/;
 
 const NATIVE_RUNTIME =
-  /^\/rustc\/|^\/rust\/deps\/|\/lib\/rustlib\/|^library\/(?:core|std|alloc)\/|\/(?:usr|sysroot)\/include\/|\/include\/c\+\+\/|\/lib\/(?:gcc|clang)\/|\/lib(?:gcc|stdc\+\+-v3)\/|\/sysdeps\/|\/csu\//;
-const GENERATED_NATIVE = /\.pb\.(?:cc|h)$|\.pb-c\.[ch]$|\/build\/[^/]+\/out\/|\.[sS]$|^<|\/<\w+>$/;
+  /^\/rustc\/|^\/rust\/deps\/|^\/cargo\/registry\/[\da-f]{16}\/|\/lib\/rustlib\/|^library\/(?:core|std|alloc)\/|\/(?:usr|sysroot)\/include\/|\/include\/c\+\+\/|\/lib\/(?:gcc|clang)\/|\/lib(?:gcc|stdc\+\+-v3)\/|\/sysdeps\/|\/csu\//;
+const GENERATED_NATIVE =
+  /\.pb\.(?:cc|h)$|\.pb-c\.[ch]$|\/build\/[^/]+[-/][\da-f]{16}\/out\/|\.[sS]$|^<|\/<\w+>$/;
 const NATIVE_LIBRARY =
   /\/\.cargo\/|\/cargo\/(?:registry|git)\/|\/registry\/src\/|\/(?:_?deps|vendor|third[-_]?party|3rdparty|external|\.conan2?|vcpkg)\//;
 const RUNTIME_SYMBOL =
@@ -69,10 +70,14 @@ export function goScope(main: string, runtime: string): Scope {
   };
 }
 
+/** Whether a source file of C, C++ or Rust belongs to the runtime, or is generated. */
+export function isIgnoredNativeFile(file: string): boolean {
+  return NATIVE_RUNTIME.test(file) || GENERATED_NATIVE.test(file);
+}
+
 /** The scope of C, C++ and Rust, with or without source files. */
 export const nativeScope: Scope = ({ name, file }) => {
-  const isRuntime = file === '' ? RUNTIME_SYMBOL.test(name) : NATIVE_RUNTIME.test(file);
-  if (isRuntime || name === '' || GENERATED_NATIVE.test(file)) return null;
+  if (name === '' || (file === '' ? RUNTIME_SYMBOL.test(name) : isIgnoredNativeFile(file))) return null;
   const namespace = /^(\w+)::/.exec(name)?.[1];
   const isRust = file.endsWith('.rs');
   const unit = file === '' ? (namespace ?? '') : isRust && namespace ? namespace : dirname(file);

@@ -2,7 +2,7 @@ import type { AddressRange } from './frame-ranges.ts';
 
 /** A function in the source. Its inlined copies and its instances for other types have equal fields. */
 export interface SourceFunction {
-  /** The qualified name, without parameters and type arguments. '' if the compiler has written the function. */
+  /** The qualified name, without parameters and type arguments. '' if it does not count, as when the compiler has written it. */
   readonly name: string;
   /** The path as the compiler recorded it, or '' if only a symbol is known. */
   readonly file: string;

@@ -16,6 +16,11 @@ export class Cursor {
 
   /** Reads an unsigned integer of `size` bytes. */
   uint(size: number): number {
+    const { bytes, at } = this;
+    if (size === 4 && bytes[at + 3]! < 0x40) {
+      this.at += 4;
+      return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+    }
     let value = 0;
     for (let i = 0, weight = 1; i < size; i++, weight *= 256) value += this.byte() * weight;
     return value;
@@ -23,8 +28,10 @@ export class Cursor {
 
   /** Reads an unsigned LEB128 number. */
   uleb(): number {
-    let value = 0;
-    for (let weight = 1; weight < 2 ** 140; weight *= 128) {
+    let value = this.byte();
+    if (value < 0x80) return value;
+    value &= 0x7f;
+    for (let weight = 128; weight < 2 ** 140; weight *= 128) {
       const byte = this.byte();
       value += (byte & 0x7f) * weight;
       if (byte < 0x80) return value;

@@ -1,5 +1,5 @@
 import { withElfTables } from '../../disk/elf.ts';
-import type { CompiledFunction } from '../compiled-function.ts';
+import type { CompiledFunction, SourceFunction } from '../compiled-function.ts';
 import { supplementaryFileOf } from '../debug-file.ts';
 import { demangle } from '../demangle.ts';
 import type { AddressRange } from '../frame-ranges.ts';
@@ -18,33 +18,41 @@ const ASSEMBLY: readonly (number | undefined)[] = [0x31, 0x8001];
 
 /**
  * Yields the functions that a file's DWARF describes, one compilation unit at a time. If the linker has merged identical
- * functions, they have the same ranges.
+ * functions, they have the same ranges. The functions of a source file that `ignores` accepts have no names, and may be left out.
  * @throws RangeError if the data is damaged or has an unknown format.
  */
-export function* dwarfFunctions(debugFile: string): Generator<CompiledFunction> {
+export function* dwarfFunctions(
+  debugFile: string,
+  ignores: (file: string) => boolean,
+): Generator<CompiledFunction> {
   const path = supplementaryFileOf(debugFile);
   const supplementary = path === null ? null : new DebugInfo(readSections(path), null);
-  const reader = new FunctionReader(debugFile);
+  const declarations = new Declarations();
+  const reader = new FunctionReader(debugFile, declarations, new SourceFunctions(declarations, ignores));
   for (const unit of new DebugInfo(readSections(debugFile), supplementary).units()) {
     const isCompiled = unit.tag === TAG.compileUnit || unit.tag === TAG.skeletonUnit;
     if (isCompiled && !ASSEMBLY.includes(unit.root.language?.raw)) yield* reader.functionsOf(unit);
+    declarations.forget(unit);
   }
 }
 
 class FunctionReader {
   private readonly path: string;
-  private readonly declarations = new Declarations();
-  private readonly sources = new SourceFunctions();
-  /** The line and the name of the function at each address. */
-  private readonly emitted = new Map<number, string>();
+  private readonly declarations: Declarations;
+  private readonly sources: SourceFunctions;
+  /** By address. */
+  private readonly emitted = new Map<number, SourceFunction>();
   private symbols: SymbolTable | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, declarations: Declarations, sources: SourceFunctions) {
+    this.declarations = declarations;
+    this.sources = sources;
     this.path = path;
   }
 
   *functionsOf(unit: Unit): Generator<CompiledFunction> {
-    const header = this.declarations.lineHeaderOf(unit);
+    const { declarations, sources } = this;
+    const header = declarations.lineHeaderOf(unit);
     if (header === null) return;
     const { sections } = unit.file;
     const lines = new LineTable(header, sections);
@@ -52,7 +60,10 @@ class FunctionReader {
     const unitSources: UnitSources = {
       isGcc: unit.string(unit.root.producer).startsWith('GNU'),
       pathOf: (file) => header.path(file),
-      sourceOf: ({ origin }, guessFile) => this.sources.declared(this.declarations.of(origin), guessFile),
+      sourceOf({ origin }, guessFile) {
+        const declaration = declarations.of(origin);
+        return sources.declared(declaration, declaration.file || guessFile());
+      },
     };
     const described = new Set<number>();
     let isComplete = false;
@@ -62,17 +73,18 @@ class FunctionReader {
       );
       if (ranges.length === 0) continue;
       for (const { start } of ranges) described.add(start);
-      const { file, line, name } = this.declarations.of(instances[0]!.origin);
-      isComplete ||= file !== '';
+      const own = declarations.of(instances[0]!.origin);
+      isComplete ||= own.file !== '';
+      if (instances.every(({ origin }) => sources.isIgnored(declarations.of(origin).file))) continue;
+      const source = sources.declared(own, own.file);
       // GNU ld points the discarded copies of an inline function or a template at the copy that it keeps.
-      if (this.emitted.get(ranges[0]!.start) === `${line} ${name}`) continue;
+      if (this.emitted.get(ranges[0]!.start) === source) continue;
       const rows = ranges.toSorted((a, b) => a.start - b.start).flatMap((range) => lines.rowsIn(range));
       // gold relocates a discarded function to its offset in its section, which may be the address of other code.
       if (rows.length === 0) continue;
-      this.emitted.set(ranges[0]!.start, `${line} ${name}`);
+      this.emitted.set(ranges[0]!.start, source);
       yield compile(instances, ranges, rows, unitSources);
     }
-    this.declarations.forget(unit);
     // LLVM's line tables describe only functions that have inlined others. The rest of a split unit is in another file.
     if (!isComplete) yield* this.undescribedFunctions(lines, described, unit.root.name === undefined);
   }

@@ -1,47 +1,64 @@
 import type { SourceFunction } from '../compiled-function.ts';
 import { demangle } from '../demangle.ts';
-import type { Declaration } from './declarations.ts';
+import type { Declaration, Declarations, Names } from './declarations.ts';
+
+interface SourceFile {
+  readonly functions: Map<string, SourceFunction>;
+  /** Stands for all functions of a file that is ignored. */
+  readonly ignored: SourceFunction | null;
+}
 
 /** Names the functions of one file, and returns one object for all copies of a function. */
 export class SourceFunctions {
-  private readonly byFile = new Map<string, Map<string, SourceFunction>>();
-  private readonly byDeclaration = new WeakMap<Declaration, SourceFunction>();
+  private readonly declarations: Declarations;
+  private readonly ignores: (file: string) => boolean;
+  private readonly files = new Map<string, SourceFile>();
 
-  /** `guessFile` is called if the declaration has no file. */
-  declared(declaration: Declaration, guessFile: () => string): SourceFunction {
-    const known = this.byDeclaration.get(declaration);
-    if (known !== undefined) return known;
-    const { scope, name, file, line } = declaration;
-    const isScoped = scope !== '' && !scope.includes('{impl#');
+  constructor(declarations: Declarations, ignores: (file: string) => boolean) {
+    this.declarations = declarations;
+    this.ignores = ignores;
+  }
+
+  isIgnored(file: string): boolean {
+    return this.fileAt(file).ignored !== null;
+  }
+
+  /** `file` replaces that of the declaration. */
+  declared(declaration: Declaration, file: string): SourceFunction {
+    const { functions, ignored } = this.fileAt(file);
+    if (ignored !== null) return ignored;
+    const { line } = declaration;
+    const names = this.declarations.namesOf(declaration);
     // Demangling is slow, and the symbols of a generic function differ by type, so its first instance names it.
-    const source = this.intern(file || guessFile(), line, `${scope}::${name}`, () =>
-      isImplicit(declaration) ? '' : isScoped ? fromScope(declaration) : fromSymbol(declaration),
-    );
-    if (file !== '') this.byDeclaration.set(declaration, source);
-    return source;
+    const key = `${line}${names.scope}::${names.name}`;
+    return functions.getOrInsertComputed(key, () => ({ name: qualifiedName(names), file, line }));
   }
 
   /** Returns a function that only the symbol table names. */
   named(name: string, file: string, line: number): SourceFunction {
-    return this.intern(file, line, `::${name}`, () => name);
+    return this.fileAt(file).functions.getOrInsertComputed(`${line}::${name}`, () => ({ name, file, line }));
   }
 
-  private intern(file: string, line: number, key: string, nameOf: () => string): SourceFunction {
-    return this.byFile
-      .getOrInsertComputed(file, () => new Map())
-      .getOrInsertComputed(`${line}${key}`, () => ({ name: nameOf(), file, line }));
+  private fileAt(file: string): SourceFile {
+    return this.files.getOrInsertComputed(file, () => ({
+      functions: new Map(),
+      ignored: this.ignores(file) ? { name: '', file, line: 0 } : null,
+    }));
   }
 }
 
-/** Whether the compiler has written a C++ function, such as a default constructor. GCC also marks lambdas and coroutines as artificial. */
-function isImplicit({ isArtificial, scope, name }: Declaration): boolean {
-  return (
-    isArtificial &&
-    (/^$|^~|^operator=$|^__|^_GLOBAL_|^_FUN$/.test(name) || `::${scope}`.endsWith(`::${name}`))
-  );
+function qualifiedName(names: Names): string {
+  if (isImplicit(names)) return '';
+  return names.scope === '' || names.scope.includes('{impl#') ? fromSymbol(names) : fromScope(names);
 }
 
-function fromScope({ scope, name }: Declaration): string {
+/** Whether the compiler has written a function, such as a default constructor. GCC also marks lambdas and coroutines as artificial. */
+function isImplicit({ isArtificial, scope, name }: Names): boolean {
+  if (!isArtificial) return name.startsWith('{constructor#');
+  return /^$|^~|^operator=$|^__|^_GLOBAL_|^_FUN$/.test(name) || `::${scope}`.endsWith(`::${name}`);
+}
+
+function fromScope({ scope, name }: Names): string {
   return (scope === '' ? name : `${scope}::${name}`)
     .replaceAll('{unnamed}::operator()', '{lambda}')
     .replace(/\{(closure|async_fn|async_block|async_closure|coroutine)#\d+\}/g, '{closure}')
@@ -49,13 +66,13 @@ function fromScope({ scope, name }: Declaration): string {
 }
 
 /** Rust numbers its `impl` blocks instead of naming their types, and GCC's `-g1` omits all scopes. */
-function fromSymbol(declaration: Declaration): string {
-  const symbol = declaration.symbol();
+function fromSymbol(names: Names): string {
+  const { name, scope } = names;
+  const symbol = names.symbol();
   const demangled = demangle(symbol);
-  if (demangled === symbol) return fromScope(declaration);
-  const { name } = declaration;
+  // A crate may implement its trait for a type of another crate.
+  if (demangled === symbol || !demangled.startsWith(scope.replace(/(?<=::).*/, ''))) return fromScope(names);
   // A demangled C++ name ends at the first type argument or operator. GCC calls some constructors `__ct_base `.
-  const isComplete =
-    declaration.scope !== '' || /^$|^__[cd]t_/.test(name) || `::${demangled}`.endsWith(`::${name}`);
+  const isComplete = scope !== '' || /^$|^__[cd]t_/.test(name) || `::${demangled}`.endsWith(`::${name}`);
   return isComplete ? demangled : `${demangled}::${name}`;
 }
