@@ -27,6 +27,7 @@ const labels = {
 await page('main', 'tsx', { banner: { js: `/*! With preact:\n${license}\n*/` } });
 await page('trial', 'ts');
 await page('served', 'ts');
+await page('coverage', 'ts');
 
 async function page(name, type, more = {}) {
   await build({

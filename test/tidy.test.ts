@@ -256,6 +256,7 @@ function entryPoints(): string[] {
   return [
     ...new Set([
       ...paths,
+      'src/report/browser/coverage.ts',
       'src/report/browser/main.tsx',
       'src/report/browser/served.ts',
       'src/report/browser/trial.ts',

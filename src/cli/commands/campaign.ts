@@ -34,12 +34,14 @@ import {
 import { knownFindingsOf, updateKnownFindings } from '../flags/known-findings.ts';
 import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
+import { fileLinks } from '../pages/links.ts';
 import { writeCampaignPages } from '../pages/write-pages.ts';
 import { printCampaignJson } from '../reports/campaign-json.ts';
 import { gateOf } from '../reports/campaign-outcome.ts';
 import { liveView, progressLine } from '../reports/campaign-progress.ts';
 import { campaignReport } from '../reports/campaign-report.ts';
 import { type CampaignResult, resultOf } from '../reports/campaign-result.ts';
+import { coveragePaths, writeCoverageFiles } from '../reports/coverage.ts';
 import {
   type Failure,
   type PageOptions,
@@ -50,6 +52,7 @@ import { findingName, MAX_FINDINGS, needsOf, originOf } from '../reports/finding
 import { findingSuite } from '../reports/finding-suite.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
+import { jsonOutput } from '../terminal/json-output.ts';
 import { withLiveView } from '../terminal/live-view.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { undeclaredIn } from './doctor/undeclared.ts';
@@ -103,6 +106,11 @@ export async function campaign(
   const result = resultOf(state, location);
   if (flags.json) printCampaignJson(run, result, terminal);
   else terminal.out(campaignReport(result, terminal));
+  const links = hasPages ? fileLinks(planned.name, 2) : undefined;
+  const coverage =
+    result.code &&
+    writeCoverageFiles(state.coverage!, { store, directory: run.folder.path, links }, terminal);
+  if (coverage && flags.json) terminal.out(jsonOutput({ coverage }));
   printUsageErrors(run, terminal);
   let problem: unknown = run.storeError && stoppedBy(run.storeError, run);
   try {
@@ -117,6 +125,7 @@ export async function campaign(
     await writeRunReports({ replayTime: REPLAY_OVERTIME, json: true });
   }
   if (hasPages) await writeCampaignPages(state, store, terminal);
+  for (const line of coverage ? coveragePaths(coverage) : []) terminal.err(line);
   if (problem === undefined) return result.exitCode;
   // A violation or a crash takes precedence over a file that could not be written.
   const worst = exitCodeOf({ ...gateOf(state), updatesKnown: false });

@@ -140,7 +140,11 @@ export const LOAD_IMAGES = {
 } as const;
 export type LoadImagesFlags = Typed<typeof LOAD_IMAGES>;
 
-export const LIST = { '--json': 'print one JSON array', ...STORE } as const;
+export const LIST = {
+  '--campaign <name>': 'list the coverage or the findings of this stored campaign',
+  '--json': 'print one JSON array; for coverage, one object',
+  ...STORE,
+} as const;
 export type ListFlags = Typed<typeof LIST>;
 
 export const MAELSTROM = {

@@ -12,6 +12,7 @@ import type { FaultTable } from '../reports/fault-table.ts';
 import { evidenceOf, findingName, findingTotals, frequencyOf, needsOf } from '../reports/finding-list.ts';
 import { siteLines } from '../reports/site-coverage.ts';
 import type { TestRow } from '../reports/test-table.ts';
+import { coverageSection } from './coverage.ts';
 import { COLOURS, dateOf, frame, link, mark, type Site, section, table } from './frame.ts';
 
 /** Maximum displayed length of a finding's name. */
@@ -52,6 +53,7 @@ export function campaignPage(site: Site, campaign: ShownCampaign): string {
     ),
     section('Leads', leads(result)),
     hasCoverage && [
+      result.code && coverageSection(result.code, site.links.coverage(name)),
       section('What was not verified', blindSpots(result)),
       section(
         'What was tested',

@@ -15,6 +15,8 @@ export interface Site {
 
 interface Frame {
   readonly title: string;
+  /** The script and style sheet. */
+  readonly name?: 'served' | 'coverage';
   /** Whether the browser polls a server for updates. */
   readonly live?: boolean;
 }
@@ -22,7 +24,7 @@ interface Frame {
 /** Wraps content in the layout that all pages share. */
 export function frame(
   { store, links }: Site,
-  { title, live = false }: Frame,
+  { title, name = 'served', live = false }: Frame,
   ...content: readonly Part[]
 ): string {
   const body = markup`<header>
@@ -34,7 +36,7 @@ export function frame(
 <main${live && links.isServed && markup` data-live`}>
 ${content}
 </main>`;
-  return document({ name: 'served', title, body: body.text });
+  return document({ name, title, body: body.text });
 }
 
 /** The CSS class that colours a verdict. */

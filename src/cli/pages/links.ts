@@ -1,4 +1,5 @@
 import { CAMPAIGN_PAGE, FINDING_PAGES } from '../../store/campaign-folder.ts';
+import { COVERAGE_FILES } from '../../store/coverage-file.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 
 /** The URLs of the other pages. All are relative, so that they keep a server's token, and work in a copy of the store. */
@@ -7,6 +8,7 @@ export interface Links {
   readonly home: string;
   campaign(name: string): string;
   finding(campaign: string, id: string): string;
+  coverage(campaign: string): string;
   /** Only `momus serve` has a page for each run. */
   run(id: string): string | undefined;
   report(id: string): string;
@@ -22,6 +24,7 @@ export function servedLinks(depth: number): Links {
     home,
     campaign: (name) => `${home}campaigns/${encoded(name)}`,
     finding: (campaign, id) => `${home}campaigns/${encoded(campaign)}/${FINDING_PAGES}/${encoded(id)}`,
+    coverage: (campaign) => `${home}campaigns/${encoded(campaign)}/${COVERAGE_FILES.page}`,
     run: (id) => `${home}runs/${encoded(id)}`,
     report: (id) => `${home}runs/${encoded(id)}/report`,
   };
@@ -36,6 +39,7 @@ export function fileLinks(own: string, depth: number): Links {
     home: campaign(own),
     campaign,
     finding: (name, id) => `${root}campaigns/${encoded(name)}/${FINDING_PAGES}/${encoded(id)}.html`,
+    coverage: (name) => `${root}campaigns/${encoded(name)}/${COVERAGE_FILES.page}`,
     run: () => undefined,
     report: (id) => `${root}runs/${encoded(id)}/${REPORT_FILE}`,
   };

@@ -1,7 +1,7 @@
 import type { Validity } from '../../../checkers/checker.ts';
 import { counted } from '../../core/text/counts.ts';
-import { printable } from '../../core/text/in-quotes.ts';
-import { cut, wrap } from '../../report/layout.ts';
+import { formatSummary } from '../../report/coverage/summary-text.ts';
+import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { formatBlindSpots } from './campaign-blind-spots.ts';
 import { type CampaignResult, extraFailures, runsByResult } from './campaign-result.ts';
@@ -9,8 +9,6 @@ import { MARKS } from './campaign-verdict.ts';
 import { formatFaultTable } from './fault-table.ts';
 import { findingList, findingTable } from './finding-list.ts';
 import { testTable } from './test-table.ts';
-
-const MAX_LEAD_LENGTH = 240;
 
 /** Formats a campaign's summary for a terminal: what it tested, what it did not, its findings, and its verdict. */
 export function campaignReport(result: CampaignResult, style: Style): string {
@@ -21,6 +19,7 @@ export function campaignReport(result: CampaignResult, style: Style): string {
       faults ? formatFaultTable(faults, style) : testTable(result, style),
       ...tested.map((line) => wrap(line, width)),
     ],
+    result.code ? [formatSummary(result.code, style)] : [],
     [formatBlindSpots(result, style)],
   ];
   const detail = (line: string) => paint.dim(wrap(line, width, '  '));
@@ -32,7 +31,7 @@ export function campaignReport(result: CampaignResult, style: Style): string {
     ...(expectsBugs ? [] : [wrap(verdictLine(result, style), width)]),
   ];
   const findings = (expectsBugs ? findingTable : findingList)(result.findings, style);
-  return [...(result.hasCoverage ? coverage : []), leadLines(result, style), [findings], conclusion]
+  return [...(result.hasCoverage ? coverage : []), [findings], conclusion]
     .map((lines) => lines.join('\n'))
     .filter((text) => text !== '')
     .join('\n\n');
@@ -46,18 +45,6 @@ function runCounts({ counts }: CampaignResult, style: Style): string {
   const results = runsByResult(counts).map(([valid, text]) => marked(valid, text, style));
   const extra = extraFailures(counts).map((text) => `; ${marked(false, text, style)}`);
   return `${counted(counts.runs, 'run')}: ${results.join(', ')}${extra.join('')}`;
-}
-
-function leadLines({ leads }: CampaignResult, { paint, width }: Style): string[] {
-  if (leads.length === 0) return [];
-  return [
-    `${paint.bold('leads')} ${paint.dim('(rare errors in passing runs; they do not affect the verdict)')}`,
-    ...leads.flatMap(({ title, text, replay }) => [
-      `  ${title}`,
-      wrap(cut(printable(text), MAX_LEAD_LENGTH), width, '    '),
-      `    ${paint.dim('replay')}  ${replay}`,
-    ]),
-  ];
 }
 
 function marked(valid: Validity, text: string, { paint }: Style): string {

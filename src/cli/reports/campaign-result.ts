@@ -7,6 +7,7 @@ import { EXIT } from '../../findings/exit-codes.ts';
 import type { Finding } from '../../findings/finding.ts';
 import { whyUnverified } from '../../findings/gate.ts';
 import { guaranteeLines } from '../../report/blind-spots.ts';
+import { type CoverageSummary, isBlank, summaryOf } from '../../report/coverage/summary.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { describeFaultCounts } from '../../run/perform/fault-counts.ts';
@@ -52,6 +53,8 @@ export interface CampaignResult {
   readonly faults: FaultTable | undefined;
   /** Lines on the rest of its coverage. */
   readonly tested: readonly string[];
+  /** Its code coverage, if it has traced any program. */
+  readonly code: CoverageSummary | undefined;
   /** False if no server ever worked, so that coverage and blind spots say nothing. */
   readonly hasCoverage: boolean;
   readonly blindSpots: CampaignBlindSpots;
@@ -97,6 +100,7 @@ export function resultOf(state: CampaignState, location: Location): CampaignResu
     `${formatCoarseDuration(nanos)} simulated`,
     rateText(rateOf(counts.runs, state.elapsedMs)),
   ];
+  const code = state.coverage && summaryOf(state.coverage);
   const stopped = (facts.stopped ?? []).map(
     ({ testId, seed, trial }) =>
       `${testName(state, testId)} seed ${seed}${trial === undefined ? '' : `, trial ${trial}`}`,
@@ -119,6 +123,7 @@ export function resultOf(state: CampaignState, location: Location): CampaignResu
     tests: testRows(state),
     faults: faultTableOf(tally),
     tested: isGeneral ? testedLines(state) : guaranteesOfFile(state),
+    code: code && !isBlank(code) ? code : undefined,
     hasCoverage: !(gate.hasTestedNothing && counts.runs > 0),
     blindSpots: blindSpotsIn(state),
     work: [work.join(', '), ...cpuNote(facts.cpu)],

@@ -1,6 +1,7 @@
 // The verdict of a campaign, and what its user should do next.
 
 import type { Validity } from '../../../checkers/checker.ts';
+import type { CoverageGrowth } from '../../core/code-coverage/report.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
@@ -129,12 +130,20 @@ function adviceOnLength(state: CampaignState): string {
   const { facts, tally } = state;
   // Releases up to 0.9.0 did not store whether the survey was finished.
   if (tally.plan === undefined || facts.extension === undefined) return '';
+  const longer = `Run longer: ${budgetFlag(3 * timeOf(state))}`;
+  const extension = `To test more, ${printable(facts.extension)}.`;
+  const growth = state.coverage?.growth;
+  if (growth?.hasLevelledOff)
+    return (
+      `Code coverage has stopped growing: ${describeGrowth(growth)}. ` +
+      `The code that never ran needs more settings, requests, faults or data in the module, not more time. ${extension}`
+    );
+  if (growth !== undefined) return `Code coverage was still growing: ${describeGrowth(growth)}. ${longer}`;
   const { series } = facts;
   const { behaviours, recentRuns, recentlyNew, hasLevelledOff } = series?.growth ?? tally.novelty.growth;
   const subject = series ? `The ${grouped(series.campaigns)} campaigns so far were` : 'The campaign was';
   const recent = `last ${counted(recentRuns, 'run')}`;
   const kinds = `${grouped(behaviours)} kinds of log messages, errors and crash sites`;
-  const longer = `Run longer: ${budgetFlag(3 * timeOf(state))}`;
   const rarest = series
     ? series.rarest && { ...series.rarest, fault: faultNamed(series.rarest.fault) }
     : tally.draws.rarestIn(tally.plan);
@@ -145,7 +154,7 @@ function adviceOnLength(state: CampaignState): string {
   if (hasLevelledOff)
     return (
       `The ${recent} showed ${recentlyNew === 0 ? 'nothing' : 'almost nothing'} new. ` +
-      `More time would mostly repeat these tests. To test more, ${printable(facts.extension)}.`
+      `More time would mostly repeat these tests. ${extension}`
     );
   const evidence =
     recentlyNew === 0
@@ -154,6 +163,12 @@ function adviceOnLength(state: CampaignState): string {
         ? `: the ${recent} added ${grouped(recentlyNew)} of ${kinds}`
         : '';
   return `${subject} still reaching new behaviour${evidence}. ${longer}`;
+}
+
+function describeGrowth({ covered, recentRuns, recentlyNew }: CoverageGrowth): string {
+  const percent = Math.round((100 * recentlyNew) / covered);
+  const added = recentlyNew === 0 ? 'nothing' : `${percent || 'less than 1'}% of it`;
+  return `the last ${counted(recentRuns, 'run')} added ${added}`;
 }
 
 /** Says what a longer campaign would test, and how long that takes. Undefined if more time would close no gap. */

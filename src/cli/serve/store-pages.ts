@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { statUserPath } from '../../core/runtime/stat-user-path.ts';
+import { sourcesOf } from '../../report/coverage/source-files.ts';
 import { html, runsIn } from '../../report/html/html.ts';
 import { trialPage } from '../../report/html/trial/trial-page.ts';
 import { commandForRun } from '../../report/record/commands.ts';
@@ -8,11 +9,13 @@ import { storedRecord } from '../../run/stored-runs/stored-record.ts';
 import { nightsIn } from '../../search/campaign/nights.ts';
 import { WatchedCampaign } from '../../search/campaign/watched-campaign.ts';
 import { FINDING_PAGES } from '../../store/campaign-folder.ts';
+import { COVERAGE_FILES } from '../../store/coverage-file.ts';
 import { hasFile, textIn } from '../../store/plain-file.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { campaignPage, type ShownCampaign } from '../pages/campaign.ts';
+import { coveragePage } from '../pages/coverage.ts';
 import { findingPage } from '../pages/finding.ts';
 import type { Site } from '../pages/frame.ts';
 import { type ListedRun, overviewPage, RUNS_ON_A_PAGE, type UnreadableCampaign } from '../pages/overview.ts';
@@ -46,6 +49,7 @@ export class StorePages {
     // Accept only names from the store's own listings, which prevents path traversal.
     if (section === 'campaigns' && this.store.campaignNames().includes(name)) {
       if (rest.length === 0) return campaignPage(site, this.campaign(name));
+      if (rest.join('/') === COVERAGE_FILES.page) return this.coverage(site, name);
       if (rest.length === 2 && rest[0] === FINDING_PAGES) return this.finding(site, name, rest[1]!);
     }
     if (section === 'runs' && this.store.ids().includes(name)) {
@@ -79,6 +83,13 @@ export class StorePages {
     if (run !== undefined && store.has(run)) ensureInside(store.folder, store.folderOf(run));
     const nights = nightsIn(store, (other) => this.watch(other));
     return findingPage(site, { finding, campaign, nights }, { store, momus });
+  }
+
+  private coverage(site: Site, name: string): string {
+    const report = this.watch(name).poll().coverage;
+    if (report === undefined) throw new NotFound(`The campaign ${name} has no code coverage.`);
+    const replay = commandForRun('replay', { momus: this.momus, run: 'RUN', store: this.store.named });
+    return coveragePage(site, report, sourcesOf(report), replay);
   }
 
   /** The findings that a run shows in the latest campaign that has stored it. */

@@ -9,6 +9,9 @@ const SOURCE_FILE = /\.(go|rs|[chi](pp|xx|\+\+)|c|cc|h|hh|inc|inl|tcc|[lsyS])$/;
 const MAX_FILE_BYTES = 16 << 20;
 const MAX_CACHED_FILES = 64;
 
+/** Debian's `golang-*-dev` packages install their sources here. */
+const DEBIAN_GO_SOURCES = '/usr/share/gocode/src';
+
 const CARGO_REGISTRY = /\/registry\/src\/[^/]+\/(.+)$/;
 const CARGO_CHECKOUT = /\/(git\/checkouts\/.+)$/;
 /** A file of a Go dependency, in a module cache or after `-trimpath`. */
@@ -98,6 +101,7 @@ export class Sources {
       if (owners.filter((other) => other.name === name).length === 1)
         yield join(directory, file.slice(name!.length));
     }
+    if (owners.length === 0) yield join(DEBIAN_GO_SOURCES, file);
   }
 
   /** Matches the longest possible end of the file's directory with a path from a build root of the project. */

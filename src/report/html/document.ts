@@ -5,9 +5,9 @@ import { xmlText } from '../formats/xml.ts';
 /** The directory with the compiled scripts and styles of `src/report/browser`. */
 const BUNDLE_DIRECTORY = new URL('../browser/', import.meta.url);
 
-/** An HTML page of Momus. The `main` page shows runs, the `trial` page shows findings of `--interleave`, and the `served` page lists the store for `momus serve`. */
+/** An HTML page of Momus. The `main` page shows runs, the `trial` page shows findings of `--interleave`, the `served` page lists the store for `momus serve`, and the `coverage` page shows a server's code. */
 export interface Document {
-  readonly name: 'main' | 'trial' | 'served';
+  readonly name: 'main' | 'trial' | 'served' | 'coverage';
   readonly title: string;
   /** Markup, in which untrusted text is already escaped. */
   readonly body: string;

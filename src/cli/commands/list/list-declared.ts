@@ -34,7 +34,7 @@ const LISTS: Readonly<Record<string, (system: string | undefined) => Entry[]>> =
 };
 
 /** The lists of what the store holds. All other lists describe Momus itself. */
-const STORED = ['runs', 'findings'];
+const STORED = ['runs', 'findings', 'coverage'];
 
 /** Maps the lists whose entries `momus explain` can explain to the placeholder in the printed hint. */
 const EXPLAIN_PLACEHOLDERS: Readonly<Record<string, string>> = { systems: 'SYSTEM', bugs: 'BUG' };

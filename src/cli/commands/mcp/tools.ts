@@ -168,6 +168,16 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
     isReadOnly: true,
     commandLine: ({ campaign }, store) => buildArgs('list', { store }, 'findings', campaign),
   }),
+  coverage: tool({
+    description:
+      "Shows which of a server's code the latest campaign, or test with --coverage, has run. Without a name: the largest regions that never ran, from which to extend the server's module. With a name: the missed lines of each function, its callers, and a run that reaches it.",
+    input: z.object({
+      name: z.string().optional().describe('a function, or part of the name of a function, package or file'),
+      campaign: z.string().optional().describe('the name of a campaign (default: the newest coverage)'),
+    }),
+    isReadOnly: true,
+    commandLine: ({ name, campaign }, store) => buildArgs('list', { campaign, store }, 'coverage', name),
+  }),
   runs: tool({
     description: 'Lists the stored runs.',
     input: z.object({}),

@@ -87,7 +87,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
       ...(showsProgress && { onEvent: meter.onEvent }),
       ...inspected?.listeners,
     });
-  const [{ outcome: alone, history }, coverage] = await withCoverage([resolved], flags, () =>
+  const [{ outcome: alone, history }, measured] = await withCoverage([resolved], flags, () =>
     withRunProgress(() => (showsProgress ? meter.progress : undefined), terminal, perform),
   ).catch(async (error) => {
     if (inspected?.showsFailedStart) await inspected.end();
@@ -131,7 +131,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
         terminal.paintErr.yellow('no report was written, because the replay differs from the stored run'),
       );
   }
-  if (coverage) reportRunCoverage(coverage, store, terminal, flags);
+  const coverage = measured && reportRunCoverage(measured, store, terminal, flags);
   // A log, page, diagram or debugger concerns only this run, so skip the other seeds.
   const isInspected =
     log !== undefined || page !== undefined || flags.diagram !== undefined || inspected !== undefined;
@@ -180,7 +180,16 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
       moved: moved?.json,
     };
     const { verdicts } = outcome;
-    out(jsonOutput({ run, ...comparisonFields, confirmation: fix?.confirmation, ...record, verdicts }));
+    out(
+      jsonOutput({
+        run,
+        ...comparisonFields,
+        confirmation: fix?.confirmation,
+        ...record,
+        verdicts,
+        coverage,
+      }),
+    );
   } else if (fix !== undefined) out(`\n${fix.text}`);
   else if (passesNow && repeats && isInspected)
     out(`  ${paint.yellow('!')} one seed that passes proves little; ${record.commands.replay} tries others`);

@@ -29,6 +29,7 @@ import {
 } from '../../reports/run-results.ts';
 import { writeSearchPage } from '../../reports/search-page.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
+import { jsonOutput } from '../../terminal/json-output.ts';
 import { type PrintAbove, progressOf, withProgress, withRunProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
@@ -129,7 +130,7 @@ export async function runTests(
           terminal,
           perform,
         );
-  const [{ result: finished, interrupted }, coverage] = await withCoverage(resolvedTests, flags, () =>
+  const [{ result: finished, interrupted }, measured] = await withCoverage(resolvedTests, flags, () =>
     interruptible(() => driver.finishEarly('abort'), terminal, performWithProgress),
   );
   await pool.close();
@@ -147,8 +148,10 @@ export async function runTests(
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
   const compared = (await ci?.add(finished, store, interrupted, terminal)) ?? finished;
   reporter?.onEnd(compared, store);
-  if (coverage)
-    (await import('../../reports/coverage.ts')).reportRunCoverage(coverage, store, terminal, flags);
+  const options = { json: flags.json, hasPage: flags.report === true };
+  const coverage =
+    measured &&
+    (await import('../../reports/coverage.ts')).reportRunCoverage(measured, store, terminal, options);
   if (flags.report) {
     // New findings get their pages first.
     const [known, fresh] = [true, false].map((wanted) =>
@@ -182,6 +185,7 @@ export async function runTests(
   // Print the JSON last, because its records name the pages that were just written.
   if (flags.json)
     for (const test of finished) printJson(withFurther(test.results), test.descriptions, terminal);
+  if (coverage && flags.json) terminal.out(jsonOutput({ coverage }));
   const code =
     (await ci?.finish(finished, terminal)) ?? (interrupted ? EXIT.interrupted : exitCodeOfRuns(results));
   const untested = code === EXIT.valid ? finished.filter(isUntested) : [];

@@ -1,0 +1,40 @@
+import type { Sources } from '../../core/code-coverage/sources.ts';
+import { printable } from '../../core/text/in-quotes.ts';
+import { type CodeFile, totalsOf } from './code.ts';
+import { pathOf, sourceOf } from './source-files.ts';
+
+/**
+ * Formats the server's own lines as a tracefile of LCOV, with the counts 0 and 1. genhtml fails on a file without its source, so such
+ * files are left out, unless this machine has no source at all. Returns '' if the server has no lines.
+ */
+export function lcovOf(files: readonly CodeFile[], sources: Sources): string {
+  const own = files.filter(({ isLibrary, lines }) => !isLibrary && lines.size > 0);
+  const present = own.filter((file) => sourceOf(file, sources) !== undefined);
+  return (present.length > 0 ? present : own).map((file) => recordOf(file, sources)).join('');
+}
+
+function recordOf(file: CodeFile, sources: Sources): string {
+  const uses = new Map<string, number>();
+  const functions = file.functions
+    .filter(({ lines }) => lines.length > 0)
+    .map(({ name, line, lines, hasRun }) => {
+      // A name identifies a function in its file, and ends at a comma.
+      const text = printable(name).replaceAll(',', ';');
+      const nth = (uses.get(text) ?? 0) + 1;
+      uses.set(text, nth);
+      return { name: nth > 1 ? `${text}#${nth}` : text, line: line || lines[0]!, hasRun };
+    });
+  const { lines, linesRun } = totalsOf([file]);
+  return [
+    'TN:',
+    `SF:${printable(pathOf(file.path, sources))}`,
+    ...functions.map(({ name, line }) => `FN:${line},${name}`),
+    ...functions.map(({ name, hasRun }) => `FNDA:${Number(hasRun)},${name}`),
+    `FNF:${functions.length}`,
+    `FNH:${functions.filter(({ hasRun }) => hasRun).length}`,
+    ...[...file.lines].sort(([a], [b]) => a - b).map(([line, hasRun]) => `DA:${line},${Number(hasRun)}`),
+    `LF:${lines}`,
+    `LH:${linesRun}`,
+    'end_of_record\n',
+  ].join('\n');
+}
