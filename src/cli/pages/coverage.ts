@@ -1,3 +1,4 @@
+import { capitalized } from '../../../checkers/serial/report/report-lines.ts';
 import type { CoverageReport } from '../../core/code-coverage/report.ts';
 import type { Sources } from '../../core/code-coverage/sources.ts';
 import { printable } from '../../core/text/in-quotes.ts';
@@ -10,7 +11,7 @@ import {
   summaryOf,
 } from '../../report/coverage/summary.ts';
 import { sentencesOf, shortPlaceOf, sizeOf } from '../../report/coverage/summary-text.ts';
-import { markup, type Part } from '../../report/html/markup.ts';
+import { type Markup, markup, type Part } from '../../report/html/markup.ts';
 import { frame, link, type Site, section, table } from './frame.ts';
 
 const REGIONS_OF_CAMPAIGN = 5;
@@ -26,7 +27,7 @@ export function coveragePage(site: Site, report: CoverageReport, sources: Source
     });
   const rest = summary.regions.slice(REGIONS_AT_FIRST);
   const index = [
-    section('Code coverage', sentences(summary)),
+    summarySection(summary),
     section(
       'Largest regions that never ran',
       regions(summary.regions.slice(0, REGIONS_AT_FIRST)),
@@ -49,16 +50,17 @@ export function coveragePage(site: Site, report: CoverageReport, sources: Source
 
 /** Renders the part of a campaign's page that links to the coverage page at `url`. */
 export function coverageSection(summary: CoverageSummary, url: string): Part {
-  return section(
-    'Code coverage',
-    sentences(summary),
+  return summarySection(
+    summary,
+    summary.regions.length > 0 && markup`<h3>Largest regions that never ran</h3>`,
     regionTable(summary.regions.slice(0, REGIONS_OF_CAMPAIGN), () => undefined),
     summary.totals.length > 0 && markup`<p>${link(url, 'All packages, files and functions')}</p>`,
   );
 }
 
-function sentences(summary: CoverageSummary): Part {
-  return sentencesOf(summary).map((text) => markup`<p class="line">${text}</p>`);
+function summarySection(summary: CoverageSummary, ...content: readonly Part[]): Markup {
+  const [headline, ...notes] = sentencesOf(summary).map(capitalized);
+  return markup`<section><h2>${headline}</h2>${notes.map((note) => markup`<p class="line">${note}</p>`)}${content}</section>`;
 }
 
 function regionTable(
@@ -70,5 +72,5 @@ function regionTable(
     link(urlOf(region), region.name),
     shortPlaceOf(region),
   ]);
-  return table('', ['never ran', 'first function', 'file'], rows);
+  return table('', ['size', 'first function', 'file'], rows);
 }

@@ -132,7 +132,7 @@ function adviceOnLength(state: CampaignState): string {
   if (tally.plan === undefined || facts.extension === undefined) return '';
   const longer = `Run longer: ${budgetFlag(3 * timeOf(state))}`;
   const extension = `To test more, ${printable(facts.extension)}.`;
-  const growth = state.coverage?.growth;
+  const growth = state.coverage?.programs.length ? state.coverage.growth : undefined;
   if (growth?.hasLevelledOff)
     return (
       `Code coverage has stopped growing: ${describeGrowth(growth)}. ` +

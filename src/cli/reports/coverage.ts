@@ -12,8 +12,7 @@ import { writeAtomically } from '../../store/atomic-write.ts';
 import { COVERAGE_FILES, RUN_COVERAGE, writeCoverage } from '../../store/coverage-file.ts';
 import type { Store } from '../../store/store.ts';
 import { coveragePage } from '../pages/coverage.ts';
-import type { Links } from '../pages/links.ts';
-import { fileLinks } from '../pages/links.ts';
+import { fileLinks, type Links } from '../pages/links.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** The `coverage` of `--json`: the summary with this machine's source paths, and the files that were written. */

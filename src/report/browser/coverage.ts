@@ -1,5 +1,6 @@
 // The tree and the source view of the coverage page. Both are built on demand, because a server may have 200,000 functions.
 import type { PageFile, PageFunction } from './format/coverage.ts';
+import { bytesOf } from './run/unpack.ts';
 import { followSystemTheme } from './theme.ts';
 
 type Child = Node | string;
@@ -11,8 +12,9 @@ const MAX_MATCHES = 200;
 followSystemTheme();
 const [tree, viewer] = ['#tree', '#source'].map((id) => document.querySelector<HTMLElement>(id)!);
 const search = document.querySelector('input')!;
-const bytes = Uint8Array.from(atob(tree!.dataset.files!), (character) => character.charCodeAt(0));
-const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
+const stream = new Blob([bytesOf(tree!.dataset.files!)])
+  .stream()
+  .pipeThrough(new DecompressionStream('gzip'));
 const files: readonly PageFile[] = await new Response(stream).json();
 
 showTree();

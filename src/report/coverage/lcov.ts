@@ -1,6 +1,6 @@
 import type { Sources } from '../../core/code-coverage/sources.ts';
 import { printable } from '../../core/text/in-quotes.ts';
-import { type CodeFile, totalsOf } from './code.ts';
+import { type CodeFile, type CodeFunction, totalsOf } from './code.ts';
 import { pathOf, sourceOf } from './source-files.ts';
 
 /**
@@ -15,15 +15,13 @@ export function lcovOf(files: readonly CodeFile[], sources: Sources): string {
 
 function recordOf(file: CodeFile, sources: Sources): string {
   const uses = new Map<string, number>();
-  const functions = file.functions
-    .filter(({ lines }) => lines.length > 0)
-    .map(({ name, line, lines, hasRun }) => {
-      // A name identifies a function in its file, and ends at a comma.
-      const text = printable(name).replaceAll(',', ';');
-      const nth = (uses.get(text) ?? 0) + 1;
-      uses.set(text, nth);
-      return { name: nth > 1 ? `${text}#${nth}` : text, line: line || lines[0]!, hasRun };
-    });
+  const functions = recordedFunctionsOf(file).map(({ name, line, lines, hasRun }) => {
+    // A name identifies a function in its file, and ends at a comma.
+    const text = printable(name).replaceAll(',', ';');
+    const nth = (uses.get(text) ?? 0) + 1;
+    uses.set(text, nth);
+    return { name: nth > 1 ? `${text}#${nth}` : text, line: line || lines[0]!, hasRun };
+  });
   const { lines, linesRun } = totalsOf([file]);
   return [
     'TN:',
@@ -37,4 +35,15 @@ function recordOf(file: CodeFile, sources: Sources): string {
     `LH:${linesRun}`,
     'end_of_record\n',
   ].join('\n');
+}
+
+/** In C and C++, LCOV 2 ends a function where the next begins. It would reject a lambda that never ran, for the lines that follow it. */
+function recordedFunctionsOf({ path, functions }: CodeFile): CodeFunction[] {
+  const keepsClosures = /\.(go|rs)$/.test(path);
+  let end = 0;
+  return functions.filter(({ line, lines }) => {
+    const isNested = line < end && lines.at(-1)! <= end;
+    end = Math.max(end, lines.at(-1) ?? 0);
+    return lines.length > 0 && (keepsClosures || !isNested);
+  });
 }

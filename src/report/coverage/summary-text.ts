@@ -11,7 +11,7 @@ const MAX_NAME_WIDTH = 56;
 
 const REASONS: Readonly<Record<UnmeasuredProgram['reason'], (names: string) => string>> = {
   interpreter: (names) => `Momus measures compiled programs, not ${names}`,
-  'no symbols': (names) => `no symbols in ${names}; build with debug information, or install the debug files`,
+  'no symbols': (names) => `no symbols in ${names} (build with -g, or install the debug files)`,
   unreadable: (names) => `the debug information of ${names} cannot be read`,
   'reads its code': (names) => `${names} did not start with breakpoints, as after a checksum of its own code`,
 };

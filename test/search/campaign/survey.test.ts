@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { progressLine } from '../../../src/cli/reports/campaign-progress.ts';
 import { campaignReport } from '../../../src/cli/reports/campaign-report.ts';
 import { resultOf } from '../../../src/cli/reports/campaign-result.ts';
+import type { CoverageReport } from '../../../src/core/code-coverage/report.ts';
 import { endless, seedCount, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { withStrictMode } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
@@ -18,6 +19,7 @@ import { WatchedCampaign } from '../../../src/search/campaign/watched-campaign.t
 import type { Chunk } from '../../../src/search/executor/chunk.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
+import { reportOf } from '../../report/coverage/reports.ts';
 import { fakeExecutor, hitsOf, report } from './fake-executor.ts';
 
 const temporary = temporaryFolder();
@@ -62,13 +64,24 @@ interface Options {
   readonly known?: readonly Entry[];
   /** The behaviours of the nth run. */
   readonly behaviours?: (n: number) => number[];
+  readonly coverage?: CoverageReport;
   /** Changes the result of a run. */
   readonly result?: (chunk: Chunk) => Partial<RunSummary>;
 }
 
 async function campaignOn(
   system: string,
-  { runs, store: name, threads = 1, seeds = endless(1), result, strict, known, behaviours }: Options,
+  {
+    runs,
+    store: name,
+    threads = 1,
+    seeds = endless(1),
+    result,
+    strict,
+    known,
+    behaviours,
+    coverage,
+  }: Options,
 ) {
   const store = new Store(name ?? temporary(`store-${++names}`));
   store.prepare();
@@ -102,7 +115,7 @@ async function campaignOn(
     },
   });
   const [own, stored] = [run.state, new WatchedCampaign(store.folder, campaign.name).poll()].map((state) => {
-    const result = resultOf(state, { store, momus: 'momus' });
+    const result = resultOf({ ...state, coverage }, { store, momus: 'momus' });
     return {
       exitCode: result.exitCode,
       summary: campaignReport(result, { paint: new Chalk({ level: 0 }), width: 100 }),
@@ -248,6 +261,26 @@ test('after the survey, the advice depends on whether the last runs have shown a
   });
   expect(flat.verdict).toMatch(/^✓ no finding\. The last 10 runs showed nothing new\. .* add members\.$/);
 });
+
+test.each([
+  [900, /^✓ no finding\. Code coverage was still growing: the last 10 runs added 9% of it\. Run longer/],
+  [
+    9,
+    /stopped growing: .* added less than 1% of it\. .* data in the module, not more time\. .* add members\.$/,
+  ],
+])(
+  'the advice follows code coverage instead, to which the last runs added %i lines',
+  async (recentlyNew, advice) => {
+    const growth = { covered: 10_000, recentRuns: 10, recentlyNew, hasLevelledOff: recentlyNew < 300 };
+    const { summary, verdict } = await campaignOn(fileStore().system, {
+      runs: 30,
+      behaviours: (n) => (growth.hasLevelledOff ? [n] : [1]),
+      coverage: { ...reportOf('+main:1 cut:3'), growth },
+    });
+    expect(verdict).toMatch(advice);
+    expect(summary).toMatch(/^code coverage: 25% of 4 lines in kv\n.*\n +3 lines +cut /m);
+  },
+);
 
 test('a summary with a finding ends with that verdict, and still says that it was too short', async () => {
   const result = ({ spec }: Chunk) => (spec.seed === 'failover' ? {} : { valid: false, kinds: ['lost'] });
