@@ -12,7 +12,8 @@ const row = {
   until: until || undefined,
   previousStore: previousStore || undefined,
 };
-const measureCampaign = row.set === 'real' ? measureReal : row.set === 'repeats' ? measureRepeats : measure;
+const runsAsUser = row.set === 'real' || row.set === 'coverage';
+const measureCampaign = runsAsUser ? measureReal : row.set === 'repeats' ? measureRepeats : measure;
 const measurement =
   row.set === 'cost' ? measureCost(row.subject, checkout!) : measureCampaign(row, checkout!, Number(seed));
 console.log(JSON.stringify(await measurement));

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
+import type { PartTotals } from '../../src/report/coverage/summary.ts';
 import { memoryOfDescendants } from '../as-user.ts';
 import type { Failure, Search } from '../known-bugs/outcome.ts';
 import { commandIn, linesIn, search } from '../known-bugs/search.ts';
@@ -29,6 +30,8 @@ export interface Measurement {
   readonly find?: (Judgement & { readonly spec: string }) | undefined;
   /** For the set `real`: all failing runs, including the trials of reductions that the campaign has stored. */
   readonly failures?: readonly Failure[];
+  /** For the sets `coverage` and `real`: the code that the campaign has run. */
+  readonly coverage?: readonly PartTotals[] | undefined;
   /** The failures that are not finds. */
   readonly others: readonly Judgement[];
 }

@@ -14,8 +14,10 @@ import {
   GOSSIP,
   HASHICORP_RAFT,
   type Mutant,
+  NATS,
   PATRONI,
   PYSYNCOBJ,
+  REDIS,
   SEAWEEDFS,
   SHARDED,
   type Subject,
@@ -24,6 +26,7 @@ import {
 
 export type SetName =
   | 'real'
+  | 'coverage'
   | 'cost'
   | 'repeats'
   | 'raft'
@@ -68,6 +71,9 @@ export const ROWS: readonly Row[] = [
       { set: 'real', name: `plain-${subject.name}`, budget, subject, plain },
     ];
   }),
+  ...[ETCD, NATS, REDIS, PATRONI].map(
+    (subject): Row => ({ set: 'coverage', name: `coverage-${subject.name}`, budget: 300, subject }),
+  ),
   ...[PATRONI, SEAWEEDFS, ETCD, HASHICORP_RAFT, EXAMPLE].map(
     (subject): Row => ({ set: 'cost', name: `cost-${subject.name}`, budget: 0, subject }),
   ),

@@ -102,8 +102,10 @@ export const SEAWEEDFS: Subject = {
   module: 'seaweed.mjs',
 };
 
-/** Built-in servers, which only the set `cost` uses. */
+/** Built-in servers, which the sets `coverage` and `cost` use. */
 export const ETCD: Subject = { name: 'etcd', sources: [], module: 'etcd' };
+export const NATS: Subject = { name: 'nats', sources: [], module: 'nats' };
+export const REDIS: Subject = { name: 'redis', sources: [], module: 'redis-sentinel' };
 export const PATRONI: Subject = { name: 'patroni', sources: [], module: 'postgres' };
 
 export const GOSSIP: Subject = { name: 'gossip', sources: ['servers/gossip'], module: 'gossip.mjs' };

@@ -1,4 +1,5 @@
 import { table } from '../../src/report/layout.ts';
+import { coverageTable, describeCoverage } from './coverage.ts';
 import type { Judgement } from './judge.ts';
 import type { Measurement } from './measure.ts';
 import { bugsIn, bugTable, untriagedIn } from './real/results.ts';
@@ -115,6 +116,7 @@ function outcomeOf(result: Result): string {
   const { row, find, runs, undecided } = result;
   if (row.set === 'cost') return cost([result]);
   if (row.set === 'real') return `distinct bugs: ${bugsIn(result).size}`;
+  if (row.set === 'coverage') return describeCoverage(result.coverage ?? [], 'server');
   if (row.set === 'repeats') return `${repeatShare([result])} repeats`;
   if (row.mutant === undefined) return `runs per CPU minute: ${throughput(result)}`;
   if (find !== undefined) return `found ${find.kind}`;
@@ -155,6 +157,6 @@ export function summarize(results: readonly Result[], checkouts: readonly string
     return [[title, budgets, ...cells.map((cell) => (cell.length > 0 ? format(cell) : 'error')), aim]];
   });
   const real = results.filter(({ row }) => row.set === 'real');
-  const figures = table([['measure', 'CPU s each', ...checkouts, 'aim'], ...rows]);
-  return real.length === 0 ? figures : `${bugTable(real)}\n\n${figures}`;
+  const figures = rows.length > 0 && table([['measure', 'CPU s each', ...checkouts, 'aim'], ...rows]);
+  return [real.length > 0 && bugTable(real), coverageTable(results), figures].filter(Boolean).join('\n\n');
 }

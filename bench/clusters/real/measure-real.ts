@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LEARNED } from '../../../src/store/learned-file.ts';
 import { adoptOrphans } from '../../../src/worlds/traced/trace/subreaper.ts';
 import { commandIn, failureOf, linesIn, usedSeconds } from '../../known-bugs/search.ts';
+import { coverageIn } from '../coverage.ts';
 import { type Measurement, newStore } from '../measure.ts';
 import { prepare } from '../prepare.ts';
 import type { Row } from '../sets.ts';
@@ -25,7 +26,11 @@ export async function measureReal(row: Row, checkout: string, seed: number): Pro
   if (previousStore) cpSync(join(previousStore, LEARNED), join(store, LEARNED), { recursive: true });
   const [runs, log] = [join(store, 'runs'), join(store, 'output.txt')];
   const args = [
-    ...[plain ? 'test' : 'campaign', `./${subject.module}`, ...(plain ?? [])],
+    ...[
+      plain ? 'test' : 'campaign',
+      subject.sources.length > 0 ? `./${subject.module}` : subject.module,
+      ...(plain ?? []),
+    ],
     ...['--seed', String(seed), '--budget', `${budget}s`, '--store', store, '--threads', '1', '--no-report'],
   ];
   adoptOrphans();
@@ -60,5 +65,14 @@ export async function measureReal(row: Row, checkout: string, seed: number): Pro
   if (count === undefined) throw new Error(text);
   const undecided = linesIn(store).filter(({ valid }) => typeof valid !== 'boolean').length;
   const failures = readFailures();
-  return { store, seconds, runs: Number(count.replaceAll(',', '')), undecided, failures, others: [] };
+  const coverage = coverageIn(store);
+  return {
+    store,
+    seconds,
+    runs: Number(count.replaceAll(',', '')),
+    undecided,
+    failures,
+    coverage,
+    others: [],
+  };
 }

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { ProgramCoverage } from '../../../../src/core/code-coverage/report.ts';
 import { readCoverage } from '../../../../src/store/coverage-file.ts';
 import { compiled } from '../../../cli/compiled.ts';
 import { momus } from '../../../cli/momus.ts';
@@ -40,7 +41,12 @@ function serverProject({ command = "[import.meta.dirname + '/build/kv']", fields
   const store = ['--store', at('.momus'), '--no-report'];
   const report = (place = 'campaigns/kv.mjs') => readCoverage(at(`.momus/${place}`))!;
   build(directory);
-  return { at, store, report, campaign: (...flags) => momus('campaign', at('kv.mjs'), ...store, ...flags) };
+  return {
+    at,
+    store,
+    report,
+    campaign: (...flags: string[]) => momus('campaign', at('kv.mjs'), ...store, ...flags),
+  };
 }
 
 function build(directory: string, source = SOURCE, ...flags: string[]) {
@@ -49,12 +55,13 @@ function build(directory: string, source = SOURCE, ...flags: string[]) {
   execFileSync('gcc', ['-w', '-g', 'server.c', '-o', 'build/kv', ...flags], { cwd: directory });
 }
 
-const ran = ({ functions }) => functions.flatMap(({ name, hasRun }) => (hasRun ? name : [])).sort();
+const ran = (program?: ProgramCoverage) =>
+  program!.functions.flatMap(({ name, hasRun }) => (hasRun ? name : [])).sort();
 
 describe.runIf(TRACING.isMet() && GCC.isMet())('code coverage', () => {
   test('counts threads, killed children and restarts, and changes no fingerprint', async () => {
     const { at, store, report } = serverProject();
-    const run = async (...flags) => {
+    const run = async (...flags: string[]) => {
       const nemesis = ['--nemesis', 'kill:interval=500ms,duration=100ms'];
       const { out } = await momus(
         'test',
