@@ -54,11 +54,11 @@ export class Breakpoints implements TrapHandler {
   }
 
   /** Sets the breakpoints of a new mapping. All other patches must follow. */
-  onMapped({ path, address, length, offset }: CodeMapping, memory: ProcessMemory): void {
+  onMapped({ path, address, length, offset, isShared }: CodeMapping, memory: ProcessMemory): void {
     const [end, shift] = [address + length, address - offset];
     this.regions = this.regions.filter((region) => region.end <= address || region.start >= end);
     for (const at of this.patched.keys()) if (at >= address && at < end) this.patched.delete(at);
-    const program = this.session.programOf(path, this.loader);
+    const program = isShared ? null : this.session.programOf(path, this.loader);
     if (program === null) return;
     this.regions = [...this.regions, { start: address, end, shift, program }];
     this.session.catchUp();

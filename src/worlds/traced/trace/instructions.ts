@@ -12,6 +12,8 @@ export interface CodeMapping {
   readonly length: number;
   /** The file offset of the mapping. */
   readonly offset: number;
+  /** Whether a write to the mapping would change the file. */
+  readonly isShared?: boolean;
 }
 
 const scanCache = new Map<string, unknown>();

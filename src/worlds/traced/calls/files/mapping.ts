@@ -54,7 +54,8 @@ function mapAndPatch(thread: Thread): number {
   const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
   const { machine, mappings } = thread.process;
   const { disk } = machine;
-  if ((thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
+  const isShared = (thread.int(3) & MAP_SHARED) !== 0;
+  if ((thread.int(2) & PROT_WRITE) !== 0 && isShared)
     outside(() => {
       const stats = statSync(path);
       const end = address + Math.ceil(thread.argument(1) / PAGE_SIZE) * PAGE_SIZE;
@@ -62,7 +63,7 @@ function mapAndPatch(thread: Thread): number {
       if (stats.isFile() && disk.holds(readlinkSync(path))) disk.mapped(path, stats);
     });
   if ((thread.int(2) & PROT_EXEC) === 0) return address;
-  const code = { address, length: thread.argument(1), offset: thread.argument(5) };
+  const code = { address, length: thread.argument(1), offset: thread.argument(5), isShared };
   const PROT_READ_EXEC = 5;
   const map: MapCode = (at, length, flags) =>
     thread.native({ 0: at, 1: length, 2: PROT_READ_EXEC, 3: flags, 4: -1, 5: 0 });
