@@ -2,7 +2,7 @@ import { firstCounters, type ProgramTable } from '../../../core/code-coverage/pr
 import type { SourceFunction } from '../symbols/compiled-function.ts';
 import type { Description, Scope } from './scope.ts';
 
-/** The most lines of a function that the optimizer is expected to fold into a caller, with and without calls in it. */
+/** The most lines of a function that the optimizer is expected to fold into a caller. A leaf calls no other function. */
 const [MAX_FOLDED_LINES, MAX_FOLDED_LEAF_LINES] = [2, 6];
 
 /** A function of the source, as far as it has been seen. Its counters have temporary numbers. */
@@ -86,7 +86,9 @@ export class FunctionEntries {
    */
   private isMeasurable({ source, counters, hasCall }: Entry): boolean {
     if (!this.optimizedFiles.has(source.file)) return counters.size > 0;
-    return counters.size - 1 > (hasCall ? MAX_FOLDED_LINES : MAX_FOLDED_LEAF_LINES);
+    // The destructor of a guard has calls only on a path that the optimizer removes where the guard is disarmed.
+    const isLeaf = !hasCall || /(?:^|::)(?:drop|~\w+)$/.test(source.name);
+    return counters.size - 1 > (isLeaf ? MAX_FOLDED_LEAF_LINES : MAX_FOLDED_LINES);
   }
 
   /** The calls of a callee that is left out count as those of its caller. */

@@ -36,8 +36,9 @@ const GENERATED_NATIVE =
   /\.pb\.(?:cc|h)$|\.pb-c\.[ch]$|\/build\/[^/]+[-/][\da-f]{16}\/out\/|\.[sS]$|^<|\/<\w+>$/;
 const NATIVE_LIBRARY =
   /\/\.cargo\/|\/cargo\/(?:registry|git)\/|\/registry\/src\/|\/(?:_?deps|vendor|third[-_]?party|3rdparty|external|\.conan2?|vcpkg)\//;
+/** Includes thunks and other names that stay mangled, and the crates with which Rust prints a backtrace. */
 const RUNTIME_SYMBOL =
-  /^(?:_start$|_init$|_fini$|__|_Unwind_|_dl_|rust_|(?:std|core|alloc|compiler_builtins)::|(?:de)?register_tm_clones$|frame_dummy$)/;
+  /^(?:_start$|_init$|_fini$|__|_Z|_GLOBAL_|_Unwind_|_dl_|rust_|(?:std|core|alloc|str|std_detect|compiler_builtins|panic_(?:unwind|abort)|hashbrown|gimli|addr2line|object|rustc_demangle|miniz_oxide|adler2?)::|(?:de)?register_tm_clones$|frame_dummy$)/;
 
 /** The language of an interpreter, null for a shell or a launcher, and undefined for any other executable. */
 export function interpretedBy(path: string): string | null | undefined {

@@ -49,7 +49,9 @@ export class SourceFunctions {
 
 function qualifiedName(names: Names): string {
   if (isImplicit(names)) return '';
-  return names.scope === '' || names.scope.includes('{impl#') ? fromSymbol(names) : fromScope(names);
+  const name = names.scope === '' || names.scope.includes('{impl#') ? fromSymbol(names) : fromScope(names);
+  // The body of an `async fn` is a closure in a function that only creates the future.
+  return names.name.startsWith('{async_fn#') ? name.replace(/::\{closure\}$/, '') : name;
 }
 
 /** Whether the compiler has written a function, such as a default constructor. GCC also marks lambdas and coroutines as artificial. */
