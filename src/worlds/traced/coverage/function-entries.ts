@@ -3,7 +3,7 @@ import type { SourceFunction } from '../symbols/compiled-function.ts';
 import type { Description, Scope } from './scope.ts';
 
 /** The most lines of a function that the optimizer is expected to fold into a caller. A leaf calls no other function. */
-const [MAX_FOLDED_LINES, MAX_FOLDED_LEAF_LINES] = [2, 6];
+const [MAX_FOLDED_LINES, MAX_FOLDED_LEAF_LINES] = [2, 10];
 
 /** A function of the source, as far as it has been seen. Its counters have temporary numbers. */
 export interface Entry {
@@ -69,6 +69,7 @@ export class FunctionEntries {
       const lines = [...counters.keys()].filter((line) => line > 0).sort((a, b) => a - b);
       const calls = this.callsOf(entry, indexOf);
       const line = source.line || (lines[0] ?? 0);
+      if (![line, ...lines].every(Number.isSafeInteger)) throw new RangeError('invalid line number');
       return { ...description, file: source.file, line, lines, calls, digest: digests[0] || digests[1] };
     });
     const first = firstCounters(functions);

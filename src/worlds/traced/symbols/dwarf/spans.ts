@@ -44,8 +44,12 @@ export function compile(
     }
   }
   const byFile = Map.groupBy(new Set(sources.values()), ({ file }) => file);
+  // Other rows may be those of hoisted instructions. They count only for a line without a statement, as in GCC's templates.
+  const statements = new Map<string, Set<number>>();
+  for (const { isStatement, file, line } of rows)
+    if (isStatement) statements.getOrInsertComputed(file, () => new Set()).add(line);
   for (const [index, row] of rows.entries()) {
-    if (!row.isStatement || row.line === 0) continue;
+    if (row.line === 0 || (!row.isStatement && statements.get(row.file)?.has(row.line))) continue;
     let owner: Instance | null = owners[index]!;
     while (owner !== null && sources.get(owner)!.file !== row.file) owner = owner.caller;
     const active = owner && sources.get(owner)!;
@@ -102,5 +106,7 @@ function enclosingFunction(
     if (each.line > line || each.line <= (best?.line ?? 0)) continue;
     if (active === null || !each.name.startsWith(`${active.name}::`)) best = each;
   }
-  return best ?? active;
+  // GCC records no line for a lambda.
+  const isInLambda = active?.line === 0 && active.name.startsWith(`${best?.name}::`);
+  return isInLambda ? active : (best ?? active);
 }
