@@ -19,7 +19,7 @@ common=(
   # Images of compose files.
   docker-registry openssl zstd
   # Traced programs are compared with the real kernel, and machine code with GNU as.
-  gcc:gcc,libc6-dev as:binutils aarch64-linux-gnu-as:binutils-aarch64-linux-gnu
+  gcc:gcc,libc6-dev g++:g++ dwz:dwz as:binutils aarch64-linux-gnu-as:binutils-aarch64-linux-gnu
   # Core files and the remote protocol.
   gdb
   # Clients in other languages.

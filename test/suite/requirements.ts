@@ -55,6 +55,8 @@ export const SANDBOX = feature('needs-userns', 'user namespaces', () =>
   succeeds('unshare', '--user', '--map-user=65534', '--net', '--pid', '--fork', '--mount-proc', 'true'),
 );
 export const GCC = program('gcc');
+export const GXX = program('g++');
+export const DWZ = program('dwz');
 export const GDB = program('gdb');
 export const PYTHON = program('python3');
 export const GO = program('go', 'golang-go');
@@ -126,6 +128,8 @@ export const REQUIREMENTS: readonly Requirement[] = [
     TRACING,
     PID_NAMESPACES,
     GCC,
+    GXX,
+    DWZ,
     GDB,
     PYTHON,
     SQLITE,
