@@ -51,9 +51,9 @@ export function campaignPage(site: Site, campaign: ShownCampaign): string {
       `Known findings not seen in ${counted(report.runs, 'run')}`,
       table('', ['ID', 'finding'], unseen),
     ),
+    hasCoverage && result.code && coverageSection(result.code, site.links.coverage(name)),
     section('Leads', leads(result)),
     hasCoverage && [
-      result.code && coverageSection(result.code, site.links.coverage(name)),
       section('What was not verified', blindSpots(result)),
       section(
         'What was tested',

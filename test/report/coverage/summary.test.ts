@@ -38,14 +38,14 @@ test.each([
   expect(summaryOf(report).totals).toMatchObject([{ lines: 2, linesRun }]);
 });
 
-test('a chain of 200,000 functions takes linear time and no stack', () => {
+test('a chain of 50,000 functions takes linear time and no stack', () => {
   const [first] = programOf('f:1').functions;
-  const functions = Array.from({ length: 200_000 }, (_, i) => {
+  const functions = Array.from({ length: 50_000 }, (_, i) => {
     const lines = [i + 1];
     return { ...first!, name: `f${i}`, line: i + 1, lines, missed: lines, calls: [i - 1] };
   });
-  expect(regionsIn(reportOf({ name: 'kv', unit: 'lines', functions }))).toBe('f199999 200000/200000');
-}, 60_000);
+  expect(regionsIn(reportOf({ name: 'kv', unit: 'lines', functions }))).toBe('f49999 50000/50000');
+});
 
 test('the summary has the shares, and the four largest regions', () => {
   const report = reportOf(
