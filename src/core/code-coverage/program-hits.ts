@@ -21,6 +21,7 @@ const tableSchema = z.object({
       lines: numbers,
       calls: numbers,
       digest: z.int(),
+      isFoldable: z.literal(true).optional(),
     }),
   ),
 });
@@ -62,10 +63,13 @@ export class ProgramHits {
   add(counters: readonly number[]): { readonly gain: number; readonly unnamed: readonly number[] } {
     let gain = 0;
     const unnamed: number[] = [];
-    for (const counter of counters) {
+    const pending = [...counters];
+    for (const counter of pending) {
       const i = lowerBound(this.first, counter + 1) - 1;
       if (!this.isSelected[i]) continue;
       const isFunction = counter === this.first[i];
+      // An inlined copy has no code for the line of the declaration.
+      if (isFunction && this.functions[i]!.lines[0] === this.functions[i]!.line) pending.push(counter + 1);
       if (isFunction && this.runs[i] === undefined) unnamed.push(i);
       if (this.isHit[counter] === 0 && isFunction === (this.unit === 'functions')) gain++;
       this.isHit[counter] = 1;
@@ -89,20 +93,36 @@ export class ProgramHits {
   }
 
   get coverage(): ProgramCoverage {
-    const selected = [...this.functions.keys()].filter((i) => this.isSelected[i]);
+    const selected = [...this.functions.keys()].filter((i) => this.isSelected[i] && !this.isUndecided(i));
     const indexOf = new Map(selected.map((i, k) => [i, k]));
     const functions = selected.map((i) => {
-      const { digest: _, isLibrary, calls, ...rest } = this.functions[i]!;
-      const missed = this.missedIn(i)?.map((k) => rest.lines[k]!);
+      const { name, file, line, package: unit, lines, isLibrary } = this.functions[i]!;
+      const missed = this.missedIn(i)?.map((k) => lines[k]!);
       return {
-        ...rest,
+        name,
+        file,
+        line,
+        package: unit,
+        lines,
         ...(!this.isNarrowed && (isLibrary || this.isLibrary) && { isLibrary: true as const }),
-        calls: calls.flatMap((callee) => indexOf.get(callee) ?? []),
+        calls: this.calleesOf(i).flatMap((callee) => indexOf.get(callee) ?? []),
         hasRun: missed !== undefined,
-        missed: missed ?? rest.lines,
+        missed: missed ?? lines,
         run: this.runs[i],
       };
     });
     return { name: this.name, unit: this.unit, ...(this.isPrevious && { isPrevious: true }), functions };
+  }
+
+  private isUndecided(i: number): boolean {
+    return this.functions[i]?.isFoldable === true && this.isHit[this.first[i]!] === 0;
+  }
+
+  /** The calls of an undecided callee count as those of its caller. */
+  private calleesOf(caller: number): number[] {
+    const callees = new Set(this.functions[caller]!.calls);
+    for (const callee of callees)
+      if (this.isUndecided(callee)) for (const next of this.functions[callee]!.calls) callees.add(next);
+    return [...callees].filter((callee) => callee !== caller);
   }
 }

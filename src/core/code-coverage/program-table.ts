@@ -9,6 +9,8 @@ export interface ProgramTable {
 export interface TableFunction extends ProgramFunction {
   /** A hash of its instructions that does not depend on where the linker has placed anything. */
   readonly digest: number;
+  /** Set if it may run without a hit, because a call to it may have left no instruction. A report lists it only after a hit. */
+  readonly isFoldable?: true | undefined;
 }
 
 /**

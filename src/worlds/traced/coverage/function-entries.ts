@@ -3,7 +3,9 @@ import type { SourceFunction } from '../symbols/compiled-function.ts';
 import type { Description, Scope } from './scope.ts';
 
 /** The most lines of a function that the optimizer is expected to fold into a caller. A leaf calls no other function. */
-const [MAX_FOLDED_LINES, MAX_FOLDED_LEAF_LINES] = [2, 10];
+const MAX_FOLDED_LINES = { leaf: 10, other: 2 };
+/** Go inlines only small functions, and records an inlined call that has any instruction left. */
+const MAX_FOLDED_GO_LINES = { leaf: 3, other: 0 };
 
 /** A function of the source, as far as it has been seen. Its counters have temporary numbers. */
 export interface Entry {
@@ -60,20 +62,38 @@ export class FunctionEntries {
     return counter;
   }
 
-  /** `renumbered` has the final number of each counter, or -1 if its function is left out. */
-  finish(): { readonly table: ProgramTable; readonly renumbered: Int32Array; readonly counterCount: number } {
-    const entries = [...this.byKey.values()].filter((entry) => this.isMeasurable(entry));
+  /** `renumbered` has the final number of each counter. */
+  finish(): {
+    readonly table: ProgramTable;
+    readonly renumbered: Uint32Array;
+    readonly counterCount: number;
+  } {
+    const entries = [...this.byKey.values()].filter(({ counters }) => counters.size > 0);
     const indexOf = new Map(entries.map((entry, i) => [entry, i]));
-    const functions = entries.map((entry) => {
+    const calledBy = ({ calledAddresses }: Entry) =>
+      [...calledAddresses].flatMap((at) => this.byAddress.get(at) ?? []);
+    const called = new Set(entries.flatMap(calledBy));
+    const inlined = new Set(entries.flatMap((entry) => [...entry.inlined]));
+    const functions = entries.map((entry, i) => {
       const { source, description, counters, digests } = entry;
       const lines = [...counters.keys()].filter((line) => line > 0).sort((a, b) => a - b);
-      const calls = this.callsOf(entry, indexOf);
+      const callees = new Set([...entry.inlined, ...calledBy(entry)]);
+      const calls = [...callees].map((callee) => indexOf.get(callee) ?? i).filter((callee) => callee !== i);
       const line = source.line || (lines[0] ?? 0);
       if (![line, ...lines].every(Number.isSafeInteger)) throw new RangeError('invalid line number');
-      return { ...description, file: source.file, line, lines, calls, digest: digests[0] || digests[1] };
+      const isOnlyCalled = called.has(entry) && !inlined.has(entry) && digests[1] === 0;
+      return {
+        ...description,
+        file: source.file,
+        line,
+        lines,
+        calls,
+        digest: digests[0] || digests[1],
+        ...(this.isFoldable(entry, isOnlyCalled) && { isFoldable: true as const }),
+      };
     });
     const first = firstCounters(functions);
-    const renumbered = new Int32Array(this.counterCount).fill(-1);
+    const renumbered = new Uint32Array(this.counterCount);
     for (const [i, { counters }] of entries.entries())
       for (const [k, line] of [0, ...functions[i]!.lines].entries())
         renumbered[counters.get(line)!] = first[i]! + k;
@@ -81,25 +101,14 @@ export class FunctionEntries {
     return { table: { unit, functions }, renumbered, counterCount: first.at(-1)! };
   }
 
-  /**
-   * The optimizer may have folded a call to a small function into a constant or into the caller's instructions. The remaining copies
-   * therefore cannot show that the function never ran. Its inlined code still counts for the line of the call.
-   */
-  private isMeasurable({ source, counters, hasCall }: Entry): boolean {
-    if (!this.optimizedFiles.has(source.file)) return counters.size > 0;
-    // The destructor of a guard has calls only on a path that the optimizer removes where the guard is disarmed.
-    const isLeaf = !hasCall || /(?:^|::)(?:drop|~\w+)$/.test(source.name);
-    return counters.size - 1 > (isLeaf ? MAX_FOLDED_LEAF_LINES : MAX_FOLDED_LINES);
-  }
-
-  /** The calls of a callee that is left out count as those of its caller. */
-  private callsOf(caller: Entry, indexOf: ReadonlyMap<Entry, number>): number[] {
-    const reached = new Set([caller]);
-    for (const entry of reached) {
-      if (entry !== caller && indexOf.has(entry)) continue;
-      for (const callee of entry.inlined) reached.add(callee);
-      for (const address of entry.calledAddresses) reached.add(this.byAddress.get(address) ?? caller);
-    }
-    return [...reached].slice(1).flatMap((callee) => indexOf.get(callee) ?? []);
+  /** Whether a function is so small that the optimizer may have folded a call into a constant, or into the caller's instructions. */
+  private isFoldable({ source, counters, hasCall }: Entry, isOnlyCalled: boolean): boolean {
+    const isGo = source.file.endsWith('.go');
+    if (!isGo && !this.optimizedFiles.has(source.file)) return false;
+    // The optimizer removes a destructor where it has no effect, as that of a disarmed guard.
+    const isDestructor = /(?:^|::)(?:drop|~\w+)$/.test(source.name);
+    if (isOnlyCalled && !isDestructor) return false;
+    const isLeaf = !hasCall || isDestructor;
+    return counters.size - 1 <= (isGo ? MAX_FOLDED_GO_LINES : MAX_FOLDED_LINES)[isLeaf ? 'leaf' : 'other'];
   }
 }

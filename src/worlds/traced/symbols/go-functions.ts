@@ -7,8 +7,8 @@ const [PT_LOAD, SHT_RELA] = [1, 4];
 /** The bytes of `runtime.moduledata` that contain all fields that are needed. */
 const MODULE_BYTES = 360;
 
-/** The name of a function literal, or of the body of a loop over a function. */
-const CLOSURE = /(?:\.func\d+|-range\d+)(?:\.\d+)*$/;
+/** The name of a function literal, or of the body of a loop over a function. Since Go 1.27, a copy may have only a number. */
+const CLOSURE = /(?:\.func|-range|\.)\d+$/;
 
 /** Lists the functions of a Go program from its function table, which a stripped program has too. */
 export function* goFunctions(elf: ElfTables, found: GoTable): Iterable<CompiledFunction> {
@@ -22,7 +22,9 @@ export function* goFunctions(elf: ElfTables, found: GoTable): Iterable<CompiledF
     return sources.getOrInsertComputed(key, () => ({ name, file, line }));
   };
   const declared = Array.from({ length: table.count }, (_, i) => table.declarationOf(i));
-  for (const { name, file, line } of declared.toSorted((a, b) => a.name.length - b.name.length))
+  // The original has the shortest name.
+  const rankOf = ({ name }: SourceFunction) => name.replace(/\.(?=\d+$)/, '.inlined').length;
+  for (const { name, file, line } of declared.toSorted((a, b) => rankOf(a) - rankOf(b)))
     sourceOf(name, file, line);
   for (const [i, { name, file, line }] of declared.entries()) {
     const source = sourceOf(name, file, line);
