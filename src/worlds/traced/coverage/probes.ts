@@ -6,6 +6,7 @@ import type { CompiledFunction } from '../symbols/compiled-function.ts';
 import { basicBlocks, type Listing } from './basic-blocks.ts';
 import { type Entry, FunctionEntries } from './function-entries.ts';
 import type { Scope } from './scope.ts';
+import { Uint32List } from './uint32-list.ts';
 
 /** The places for breakpoints in a file, and what a hit at each shows. */
 export interface Probes {
@@ -29,9 +30,9 @@ export interface CodeSegment {
 /** Collects the compiled functions of a program, and derives its table and its probes. */
 export class ProbeBuilder {
   private readonly entries: FunctionEntries;
-  private readonly offsets: number[] = [];
-  private readonly firsts: number[] = [];
-  private readonly counters: number[] = [];
+  private readonly offsets = new Uint32List();
+  private readonly firsts = new Uint32List();
+  private readonly counters = new Uint32List();
 
   constructor(scope: Scope) {
     this.entries = new FunctionEntries(scope);
@@ -60,23 +61,28 @@ export class ProbeBuilder {
     for (const [i, { first }] of blocks.entries()) blockOf.fill(i, first, blocks[i + 1]?.first);
     const counters = blocks.map((): number[] => []);
     const owners = new Array<Entry | null>(positions.length).fill(null);
-    const count = (block: number, entry: Entry, line: number): void => {
-      if (blocks[block]!.mayBeData) return;
-      const counter = entries.counterOf(entry, line);
-      if (counters[block]!.includes(counter)) return;
-      counters[block]!.push(counter);
-      if (line > 0) count(block, entry, 0);
-      for (const callee of calleesOfLine.get(entry)?.get(line) ?? [])
-        count(block, callee, callee.source.line);
+    /** Adds a line, and its function, to the blocks from `first` to `last`. */
+    const count = (first: number, last: number, entry: Entry, line: number): void => {
+      let [ofLine, ofFunction] = [-1, -1];
+      for (let block = first; block <= last; block++) {
+        if (blocks[block]!.mayBeData) continue;
+        if (ofLine < 0) [ofLine, ofFunction] = [entries.counterOf(entry, line), entries.counterOf(entry, 0)];
+        const added = counters[block]!;
+        if (!added.includes(ofFunction)) added.push(ofFunction);
+        if (!added.includes(ofLine)) added.push(ofLine);
+      }
     };
-    if (own !== null) count(blockOf[lowerBound(positions, ranges[0]!.start)]!, own, 0);
+    const entryBlock = blockOf[lowerBound(positions, ranges[0]!.start)]!;
+    if (own !== null) count(entryBlock, entryBlock, own, 0);
     for (const { start, end, line, function: owner } of spans) {
       const entry = entries.of(owner)!;
       const from = lowerBound(positions, start - address);
       if (positions[from] !== start - address) continue;
       const to = lowerBound(positions, end - address, from);
-      for (let block = blockOf[from]!; block <= blockOf[Math.max(from, to - 1)]!; block++)
-        count(block, entry, line);
+      const [first, last] = [blockOf[from]!, blockOf[Math.max(from, to - 1)]!];
+      count(first, last, entry, line);
+      const callees = calleesOfLine.get(entry)?.get(line);
+      if (callees !== undefined) for (const callee of callees) count(first, last, callee, callee.source.line);
       for (let i = from; i < to && !entry.hasCall; i++) entry.hasCall = isCall(listing, i);
       if (line > 0) for (let i = from; i < to; i++) owners[i] ??= entry;
     }
@@ -89,17 +95,22 @@ export class ProbeBuilder {
   finish(): { readonly table: ProgramTable; readonly probes: Probes } | null {
     const { table, renumbered, counterCount } = this.entries.finish();
     if (counterCount === 0) return null;
-    const order = Uint32Array.from(this.offsets.keys()).sort((a, b) => this.offsets[a]! - this.offsets[b]!);
+    const added = {
+      offsets: this.offsets.values,
+      firsts: this.firsts.values,
+      counters: this.counters.values,
+    };
+    const order = added.offsets.map((_, i) => i).sort((a, b) => added.offsets[a]! - added.offsets[b]!);
     const [offsets, firsts] = [new Uint32Array(order.length), new Uint32Array(order.length + 1)];
-    const counters = new Uint32Array(this.counters.length);
+    const counters = new Uint32Array(added.counters.length);
     let [count, length] = [0, 0];
     for (const i of order) {
-      const end = this.firsts[i + 1] ?? this.counters.length;
-      for (let k = this.firsts[i]!; k < end; k++) {
-        const counter = renumbered[this.counters[k]!]!;
+      const end = added.firsts[i + 1] ?? added.counters.length;
+      for (let k = added.firsts[i]!; k < end; k++) {
+        const counter = renumbered[added.counters[k]!]!;
         if (counter < 0) continue;
         // Probes with the same offset are merged, since the linker may fold identical functions.
-        if (count === 0 || offsets[count - 1] !== this.offsets[i]) offsets[count++] = this.offsets[i]!;
+        if (count === 0 || offsets[count - 1] !== added.offsets[i]) offsets[count++] = added.offsets[i]!;
         counters[length++] = counter;
         firsts[count] = length;
       }

@@ -1,7 +1,8 @@
 /** Reads little-endian data in sequence. A read beyond the end throws a `RangeError`. Numbers above 2^53 are rounded. */
 export class Cursor {
   readonly bytes: Buffer;
-  at: number;
+  // The initial value lets V8 store an integer, which is much faster.
+  at = 0;
 
   constructor(bytes: Buffer, at: number) {
     this.bytes = bytes;
@@ -17,6 +18,8 @@ export class Cursor {
   /** Reads an unsigned integer of `size` bytes. */
   uint(size: number): number {
     const { bytes, at } = this;
+    if (size === 1) return this.byte();
+    if (size === 2) return this.byte() | (this.byte() << 8);
     if (size === 4 && bytes[at + 3]! < 0x40) {
       this.at += 4;
       return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
@@ -28,10 +31,13 @@ export class Cursor {
 
   /** Reads an unsigned LEB128 number. */
   uleb(): number {
-    let value = this.byte();
-    if (value < 0x80) return value;
-    value &= 0x7f;
-    for (let weight = 128; weight < 2 ** 140; weight *= 128) {
+    let value = 0;
+    for (let shift = 0; shift < 28; shift += 7) {
+      const byte = this.byte();
+      value |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return value;
+    }
+    for (let weight = 2 ** 28; weight < 2 ** 140; weight *= 128) {
       const byte = this.byte();
       value += (byte & 0x7f) * weight;
       if (byte < 0x80) return value;

@@ -4,7 +4,7 @@ import { supplementaryFileOf } from '../debug-file.ts';
 import { demangle } from '../demangle.ts';
 import type { AddressRange } from '../frame-ranges.ts';
 import { SymbolTable } from '../symbol-table.ts';
-import { Declarations } from './declarations.ts';
+import { type Declaration, Declarations } from './declarations.ts';
 import { TAG } from './entry.ts';
 import { type Instance, instancesOf } from './instances.ts';
 import { LineTable, type Row } from './line-table.ts';
@@ -57,12 +57,14 @@ class FunctionReader {
     const { sections } = unit.file;
     const lines = new LineTable(header, sections);
     if (lines.sequences.length === 0) return;
+    const known = new Map<Declaration, SourceFunction>();
     const unitSources: UnitSources = {
       isGcc: unit.string(unit.root.producer).startsWith('GNU'),
       pathOf: (file) => header.path(file),
       sourceOf({ origin }, guessFile) {
         const declaration = declarations.of(origin);
-        return sources.declared(declaration, declaration.file || guessFile());
+        if (declaration.file === '') return sources.declared(declaration, guessFile());
+        return known.getOrInsertComputed(declaration, () => sources.declared(declaration, declaration.file));
       },
     };
     const described = new Set<number>();

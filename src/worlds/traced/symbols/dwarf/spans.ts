@@ -25,8 +25,9 @@ export function compile(
   const spans: CodeSpan[] = [];
   const inlined: InlinedCall[] = [];
   const add = ({ start, end }: AddressRange, source: SourceFunction, line: number): void => {
-    if (ranges.some((range) => start >= range.start && start < range.end && end <= range.end))
-      spans.push({ start, end, function: source, line });
+    for (const range of ranges)
+      if (start >= range.start && start < range.end && end <= range.end)
+        spans.push({ start, end, function: source, line });
   };
   for (const instance of instances) {
     const guessFile = (): string => (files ??= guessFiles(instances, rows, owners, unit)).get(instance) ?? '';
