@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as z from 'zod';
 import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
-import type { CoverageReport } from '../core/code-coverage/report.ts';
+import { type CoverageReport, UNMEASURED_REASONS } from '../core/code-coverage/report.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { makeFolders } from './make-folders.ts';
@@ -43,7 +43,7 @@ const schema: z.ZodType<CoverageReport> = z.object({
   unmeasured: z.array(
     z.object({
       name: z.string(),
-      reason: z.enum(['interpreter', 'no symbols', 'unreadable', 'reads its code']),
+      reason: z.enum(UNMEASURED_REASONS),
     }),
   ),
   unmatched: z.array(z.string()).optional(),

@@ -48,15 +48,24 @@ export interface FunctionCoverage extends ProgramFunction {
   readonly run?: string | undefined;
 }
 
+export const UNMEASURED_REASONS = [
+  'interpreter',
+  'no symbols',
+  'unreadable',
+  'too large',
+  'reads its code',
+] as const;
+
 export interface UnmeasuredProgram {
   readonly name: string;
   /**
    * - `interpreter`: it runs Python, Java, JavaScript or the like, and `name` is that language.
    * - `no symbols`: it is stripped, and no debug file is installed.
    * - `unreadable`: its debug information is damaged or has an unknown format.
+   * - `too large`: its debug information has more than 2 GB.
    * - `reads its code`: it does not start with breakpoints in its code, as after a failed self-test.
    */
-  readonly reason: 'interpreter' | 'no symbols' | 'unreadable' | 'reads its code';
+  readonly reason: (typeof UNMEASURED_REASONS)[number];
 }
 
 /** How much the recent runs of a campaign, or of its series, have added. It counts lines, and the functions of programs without lines. */

@@ -13,6 +13,7 @@ const REASONS: Readonly<Record<UnmeasuredProgram['reason'], (names: string) => s
   interpreter: (names) => `Momus measures compiled programs, not ${names}`,
   'no symbols': (names) => `no symbols in ${names} (build with -g, or install the debug files)`,
   unreadable: (names) => `the debug information of ${names} cannot be read`,
+  'too large': (names) => `the debug information of ${names} exceeds 2 GB (build with -g1)`,
   'reads its code': (names) => `${names} did not start with breakpoints, as after a checksum of its own code`,
 };
 

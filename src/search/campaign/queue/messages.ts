@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { newerVersionError, versionOf } from '../../../../histories/stored-version.ts';
+import { UNMEASURED_REASONS } from '../../../core/code-coverage/report.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { plainSpec } from '../../../core/spec/file/format.ts';
 import { specSchema } from '../../../core/spec/schema.ts';
@@ -122,9 +123,7 @@ const codeSchema = z.object({
       table: z.base64().optional(),
     }),
   ),
-  unmeasured: z.array(
-    z.object({ name: text, reason: z.enum(['interpreter', 'no symbols', 'unreadable', 'reads its code']) }),
-  ),
+  unmeasured: z.array(z.object({ name: text, reason: z.enum(UNMEASURED_REASONS) })),
   hits: z.array(z.object({ key: text, seed: text, counters: z.array(z.int().min(0)) })),
 });
 

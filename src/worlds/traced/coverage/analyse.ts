@@ -5,6 +5,7 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import type { CompiledFunction } from '../symbols/compiled-function.ts';
 import { demangle } from '../symbols/demangle.ts';
 import { dwarfFunctions } from '../symbols/dwarf/functions.ts';
+import { dwarfBytesIn } from '../symbols/dwarf/sections.ts';
 import { goFunctions } from '../symbols/go-functions.ts';
 import { GoTable } from '../symbols/go-table.ts';
 import { SymbolTable } from '../symbols/symbol-table.ts';
@@ -16,6 +17,11 @@ const SHF_EXECINSTR = 4;
 /** The exported functions of a stripped program stand for it only if they have this share of its code. */
 const MIN_EXPORTED_SHARE = 1 / 4;
 
+/** The analysis needs more memory than the debug information has bytes. */
+const MAX_DWARF_BYTES = 2 ** 31;
+
+export class TooLargeError extends Error {}
+
 export interface Analysis {
   readonly table: ProgramTable;
   readonly probes: Probes;
@@ -23,7 +29,7 @@ export interface Analysis {
 
 /**
  * Finds the functions, lines and probes of an ELF file, from Go's function table, from DWARF, or else from symbols. Returns null if it has
- * none of them. Throws a `RangeError` if they are damaged.
+ * none of them. Throws a `RangeError` if they are damaged, or a `TooLargeError`.
  */
 export function analyse(path: string, debugFile: string | null): Analysis | null {
   return withElfTables(path, (elf) => {
@@ -33,6 +39,7 @@ export function analyse(path: string, debugFile: string | null): Analysis | null
       const fileOf = (wanted: string) => declared.find(({ name }) => name === wanted)?.file ?? '';
       return build(elf, goFunctions(elf, go), goScope(fileOf('main.main'), fileOf('runtime.main')));
     }
+    if (debugFile !== null && dwarfBytesIn(debugFile) > MAX_DWARF_BYTES) throw new TooLargeError();
     const described = debugFile === null ? [] : dwarfFunctions(debugFile, isIgnoredNativeFile);
     const withLines = withOwnMain(build(elf, described, nativeScope));
     // A release build may have debug information only from its runtime, or from a dependency.

@@ -20,7 +20,7 @@ import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
 import { userCache } from '../../../core/runtime/cache-directory.ts';
 import { withElfTables } from '../disk/elf.ts';
 import { unlessDamaged } from '../symbols/code-file.ts';
-import { analyse } from './analyse.ts';
+import { analyse, TooLargeError } from './analyse.ts';
 import type { Probes } from './probes.ts';
 
 /** The most recently used analyses stay in the cache. */
@@ -39,15 +39,17 @@ export interface AnalysedProgram {
   readonly probes: Probes;
 }
 
+type Obstacle = 'no symbols' | 'unreadable' | 'too large';
+
 /** `table` is gzipped JSON, which the tracer only passes on. */
-type Stored = (Omit<AnalysedProgram, 'key'> & { readonly table: Uint8Array }) | 'no symbols' | 'unreadable';
+type Stored = (Omit<AnalysedProgram, 'key'> & { readonly table: Uint8Array }) | Obstacle;
 
 /** Analyses a program unless that has been done, and leaves its table in the directory of the measurement. */
 export function analysedProgram(
   path: string,
   debugFile: string | null,
   directory: string,
-): AnalysedProgram | 'no symbols' | 'unreadable' {
+): AnalysedProgram | Obstacle {
   const key = hashOfSections(new Set([path, debugFile ?? path]));
   // Another installation of Momus may analyse differently.
   const cached = join(userCache('coverage'), `${key}-${Math.round(statSync(import.meta.filename).ctimeMs)}`);
@@ -73,8 +75,8 @@ function perform(path: string, debugFile: string | null): Stored {
     const { table, probes } = analysis;
     return { unit: table.unit, probes, table: gzipSync(JSON.stringify(table), { level: 1 }) };
   } catch (error) {
-    if (error instanceof RangeError) return 'unreadable';
-    throw error;
+    // Coverage is on by default, so no program that the analysis cannot handle may fail a campaign.
+    return error instanceof TooLargeError ? 'too large' : 'unreadable';
   }
 }
 

@@ -108,7 +108,6 @@ export class ProbeBuilder {
       const end = added.firsts[i + 1] ?? added.counters.length;
       for (let k = added.firsts[i]!; k < end; k++) {
         const counter = renumbered[added.counters[k]!]!;
-        if (counter < 0) continue;
         // Probes with the same offset are merged, since the linker may fold identical functions.
         if (count === 0 || offsets[count - 1] !== added.offsets[i]) offsets[count++] = added.offsets[i]!;
         counters[length++] = counter;

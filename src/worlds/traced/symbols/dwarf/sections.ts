@@ -35,8 +35,25 @@ export function readSections(path: string): Sections {
   return sections;
 }
 
+/** The size of the sections that `readSections` returns. */
+export function dwarfBytesIn(path: string): number {
+  const sizeIn = ({ sections, read }: ElfTables, suffix: string): number => {
+    const section = sectionOf(sections, suffix);
+    const isCompressed = section !== undefined && (section.flags & SHF_COMPRESSED) !== 0;
+    return isCompressed ? wordAt(read({ at: section.at, length: 24 }), 8) : (section?.length ?? 0);
+  };
+  return withElfTables(path, (elf) => NAMES.reduce((sum, name) => sum + sizeIn(elf, name), 0)) ?? 0;
+}
+
+function sectionOf(
+  sections: ElfTables['sections'],
+  suffix: string,
+): ElfTables['sections'][number] | undefined {
+  return sections.find(({ name }) => name === `.debug_${suffix}` || name === `.zdebug_${suffix}`);
+}
+
 function contentsOf({ sections, read }: ElfTables, suffix: string): Buffer {
-  const section = sections.find(({ name }) => name === `.debug_${suffix}` || name === `.zdebug_${suffix}`);
+  const section = sectionOf(sections, suffix);
   if (section === undefined) return Buffer.alloc(0);
   const bytes = read(section);
   try {
