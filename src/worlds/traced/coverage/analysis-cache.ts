@@ -60,7 +60,8 @@ export function analysedProgram(
       const result = read(shared) ?? perform(path, debugFile);
       const bytes = gzipSync(serialize(result), { level: 1 });
       publish(shared, bytes);
-      unlessDamaged(undefined, () => addToCache(cached, bytes));
+      // A failure may be temporary.
+      if (typeof result !== 'string') unlessDamaged(undefined, () => addToCache(cached, bytes));
       return result;
     });
   if (typeof stored === 'string') return stored;
