@@ -71,7 +71,7 @@ export class ProgramHits {
       // An inlined copy has no code for the line of the declaration.
       if (isFunction && this.functions[i]!.lines[0] === this.functions[i]!.line) pending.push(counter + 1);
       if (isFunction && this.runs[i] === undefined) unnamed.push(i);
-      if (this.isHit[counter] === 0 && isFunction === (this.unit === 'functions')) gain++;
+      if (this.isHit[counter] === 0 && isFunction === (this.functions[i]!.file === '')) gain++;
       this.isHit[counter] = 1;
     }
     return { gain, unnamed };

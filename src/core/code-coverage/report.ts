@@ -15,7 +15,7 @@ export interface CoverageReport {
 export interface ProgramCoverage {
   /** The name of its file, such as `etcd`. */
   readonly name: string;
-  /** A program with only symbols has no files and no lines. */
+  /** A program with only symbols has no files and no lines. Other programs may have such functions too. */
   readonly unit: 'lines' | 'functions';
   /** Set for a program of the release that `--upgrade-from` names. It counts separately. */
   readonly isPrevious?: true | undefined;

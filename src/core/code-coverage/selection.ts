@@ -1,14 +1,21 @@
 import type { CoverageSelection } from '../world/system.ts';
 import type { ProgramFunction } from './report.ts';
+import { Sources } from './sources.ts';
+
+/** The comments with which the generators of Go, Rust and C mark their output. A licence may precede them. */
+const GENERATED =
+  /^\/\/ Code generated .* DO NOT EDIT\.$|^\W+(?:This file is )?@generated\b|^\/\* A Bison parser, made by/;
+const HEADER_LINES = 40;
 
 type Place = Pick<ProgramFunction, 'file' | 'package'>;
 
-/** Applies a selection, and notices the entries that select nothing. */
+/** Applies a selection, leaves out the files that say they are generated, and notices the entries that select nothing. */
 export class Selector {
   /** Whether the selected code is all the server's own. */
   readonly isNarrowed: boolean;
   private readonly include: readonly Pattern[];
   private readonly exclude: readonly Pattern[];
+  private readonly sources = new Sources();
   private readonly results = new Map<string, boolean>();
 
   constructor({ include = [], exclude = [] }: CoverageSelection = {}) {
@@ -24,8 +31,17 @@ export class Selector {
   selects(place: Place): boolean {
     return this.results.getOrInsertComputed(`${place.package} ${place.file}`, () => {
       const [isIncluded, isExcluded] = [matches(this.include, place), matches(this.exclude, place)];
-      return (isIncluded || !this.isNarrowed) && !isExcluded;
+      return (isIncluded || !this.isNarrowed) && !isExcluded && !this.isGenerated(place.file);
     });
+  }
+
+  private isGenerated(file: string): boolean {
+    return (
+      this.sources
+        .linesOf(file)
+        ?.slice(0, HEADER_LINES)
+        .some((line) => GENERATED.test(line)) ?? false
+    );
   }
 }
 

@@ -43,7 +43,7 @@ export function filesOf(programs: readonly ProgramCoverage[]): CodeFile[] {
         path: hasFile ? place.file : program,
         package: place.package,
         program,
-        unit,
+        unit: hasFile ? 'lines' : 'functions',
         isLibrary: place.isLibrary === true,
         functions: [],
         lines: new Map(),

@@ -40,10 +40,8 @@ function recordOf(file: CodeFile, sources: Sources): string {
 /** In C and C++, LCOV 2 ends a function where the next begins. It would reject a lambda that never ran, for the lines that follow it. */
 function recordedFunctionsOf({ path, functions }: CodeFile): CodeFunction[] {
   const keepsClosures = /\.(go|rs)$/.test(path);
-  let end = 0;
-  return functions.filter(({ line, lines }) => {
-    const isNested = line < end && lines.at(-1)! <= end;
-    end = Math.max(end, lines.at(-1) ?? 0);
-    return lines.length > 0 && (keepsClosures || !isNested);
-  });
+  const names = new Set(functions.map(({ name }) => name));
+  const isNested = (name: string) =>
+    [...name.matchAll(/::/g)].some(({ index }) => names.has(name.slice(0, index)));
+  return functions.filter(({ name, lines }) => lines.length > 0 && (keepsClosures || !isNested(name)));
 }

@@ -53,7 +53,7 @@ test.each([
     'no lambda of C++',
     changed(programOf('+f:3 lambda:1'), {
       f: { file: 'f.cc' },
-      lambda: { file: 'f.cc', line: 2, lines: [2] },
+      lambda: { name: 'f::{lambda}', file: 'f.cc', line: 2, lines: [2] },
     }),
     / FN:1,f FNDA/,
   ],

@@ -1,4 +1,5 @@
-import type { ProgramTable } from '../../../core/code-coverage/program-table.ts';
+import { lastAtMost } from '../../../core/binary-search.ts';
+import type { ProgramTable, TableFunction } from '../../../core/code-coverage/program-table.ts';
 import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
 import { type ElfTables, withElfTables } from '../disk/elf.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
@@ -6,9 +7,10 @@ import type { CompiledFunction } from '../symbols/compiled-function.ts';
 import { demangle } from '../symbols/demangle.ts';
 import { dwarfFunctions } from '../symbols/dwarf/functions.ts';
 import { dwarfBytesIn } from '../symbols/dwarf/sections.ts';
+import type { AddressRange } from '../symbols/frame-ranges.ts';
 import { goFunctions } from '../symbols/go-functions.ts';
 import { GoTable } from '../symbols/go-table.ts';
-import { SymbolTable } from '../symbols/symbol-table.ts';
+import { type FunctionSymbol, SymbolTable } from '../symbols/symbol-table.ts';
 import { type CodeSegment, ProbeBuilder, type Probes } from './probes.ts';
 import { goScope, isIgnoredNativeFile, nativeScope, type Scope } from './scope.ts';
 
@@ -16,6 +18,9 @@ const SHF_EXECINSTR = 4;
 
 /** The exported functions of a stripped program stand for it only if they have this share of its code. */
 const MIN_EXPORTED_SHARE = 1 / 4;
+
+/** Fewer functions without debug information are startup code. */
+const MIN_UNDESCRIBED = 20;
 
 /** The analysis needs more memory than the debug information has bytes. */
 const MAX_DWARF_BYTES = 2 ** 31;
@@ -40,22 +45,35 @@ export function analyse(path: string, debugFile: string | null): Analysis | null
       return build(elf, goFunctions(elf, go), goScope(fileOf('main.main'), fileOf('runtime.main')));
     }
     if (debugFile !== null && dwarfBytesIn(debugFile) > MAX_DWARF_BYTES) throw new TooLargeError();
-    const described = debugFile === null ? [] : dwarfFunctions(debugFile, isIgnoredNativeFile);
-    const withLines = withOwnMain(build(elf, described, nativeScope));
-    // A release build may have debug information only from its runtime, or from a dependency.
-    if (withLines?.table.functions.some(({ isLibrary }) => !isLibrary)) return withLines;
-    return build(elf, symbolFunctions(elf), nativeScope) ?? withLines;
+    const analysis = build(elf, nativeFunctions(elf, debugFile), nativeScope);
+    if (analysis === null) return null;
+    return { ...analysis, table: { ...analysis.table, functions: withOwnCode(analysis.table.functions) } };
   });
 }
 
-/** `cargo install` builds a server among its dependencies. The package of `main`, and those named after it, are the server's own. */
-function withOwnMain(analysis: Analysis | null): Analysis | null {
-  const main = analysis?.table.functions.find(({ name }) => /^(?:\w+::)?main$/.test(name));
-  if (analysis === null || !main?.isLibrary) return analysis;
-  const functions = analysis.table.functions.map(({ isLibrary, ...rest }) =>
-    isLibrary && !rest.package.startsWith(main.package) ? { ...rest, isLibrary } : rest,
-  );
-  return { ...analysis, table: { ...analysis.table, functions } };
+/** A program may have debug information for only a part of its code. */
+function* nativeFunctions(elf: ElfTables, debugFile: string | null): Iterable<CompiledFunction> {
+  const described: AddressRange[] = [];
+  if (debugFile !== null) yield* dwarfFunctions(debugFile, isIgnoredNativeFile, described);
+  described.sort((a, b) => a.start - b.start);
+  const others = symbolsOf(elf).filter(({ start }) => {
+    const range = described[lastAtMost(described.length, (i) => described[i]!.start, start)];
+    return range === undefined || start >= range.end;
+  });
+  const functions = others.flatMap(functionOf).filter(({ source }) => nativeScope(source) !== null);
+  if (described.length === 0 || functions.length >= MIN_UNDESCRIBED) yield* functions;
+}
+
+/** The server's own code has lines if its `main` has, and is in the package of `main` if `cargo install` has built it among its dependencies. */
+function withOwnCode(functions: readonly TableFunction[]): TableFunction[] {
+  const withLines = functions.filter(({ file }) => file !== '');
+  const main = withLines.find(({ name }) => /^(?:\w+::)?main$/.test(name));
+  const hasOwnLines = main !== undefined || 2 * withLines.length > functions.length;
+  return functions.map(({ isLibrary, ...rest }) => {
+    const isBesideMain = main?.isLibrary && rest.package.startsWith(main.package);
+    const isOwn = (rest.file !== '') === hasOwnLines && (!isLibrary || isBesideMain);
+    return isOwn ? rest : { ...rest, isLibrary: true };
+  });
 }
 
 function build(elf: ElfTables, functions: Iterable<CompiledFunction>, scope: Scope): Analysis | null {
@@ -85,23 +103,17 @@ function codeSectionsOf({ sections }: ElfTables): { address: number; at: number;
   });
 }
 
-function symbolFunctions(elf: ElfTables): CompiledFunction[] {
+function symbolsOf(elf: ElfTables): readonly FunctionSymbol[] {
   const symbols = new SymbolTable(elf).all();
   const named = symbols.reduce((sum, { start, end }) => sum + end - start, 0);
   const all = codeSectionsOf(elf).reduce((sum, { length }) => sum + length, 0);
   const isStripped = !elf.sections.some(({ name }) => name === '.symtab');
-  if (isStripped && named < MIN_EXPORTED_SHARE * all) return [];
-  // The cold part of a function is no function, and its other copies have suffixes such as `.isra.0`.
-  return symbols
-    .filter(({ name }) => !/\.cold(?:\.\d+)?$/.test(name))
-    .map(({ name, start, end }) => ({
-      source: {
-        name: demangle(name).replace(/\.(?:isra|part|constprop|lto_priv|llvm|localalias)\b.*/, ''),
-        file: '',
-        line: 0,
-      },
-      ranges: [{ start, end }],
-      spans: [],
-      inlined: [],
-    }));
+  return isStripped && named < MIN_EXPORTED_SHARE * all ? [] : symbols;
+}
+
+/** The cold part of a function is no function, and its other copies have suffixes such as `.isra.0`. */
+function functionOf({ name: symbol, start, end }: FunctionSymbol): CompiledFunction[] {
+  if (/\.cold(?:\.\d+)?$/.test(symbol)) return [];
+  const name = demangle(symbol).replace(/\.(?:isra|part|constprop|lto_priv|llvm|localalias)\b.*/, '');
+  return [{ source: { name, file: '', line: 0 }, ranges: [{ start, end }], spans: [], inlined: [] }];
 }

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { HitLog, type LogEntry } from '../../../core/code-coverage/hit-log.ts';
 import { type ActiveMeasurement, activeMeasurement } from '../../../core/code-coverage/measurement.ts';
@@ -86,8 +86,8 @@ export class Session {
       return null;
     }
     const { key, unit } = analysed;
-    // Users build their own libraries with debug information, and outside of the system's directories.
-    const isLibrary = !isOwn && (unit === 'functions' || /^\/(?:usr|lib|lib64)\//.test(path));
+    // Users build their own libraries with debug information, and do not install them.
+    const isLibrary = !isOwn && (unit === 'functions' || isInstalled(path));
     this.append({
       loaded: { key, name: isExecutable ? name : basename(path), path, ...(isLibrary && { isLibrary }) },
     });
@@ -107,6 +107,17 @@ function isNamedAfter(path: string, program: string): boolean {
   const parts = path.split('/');
   // The directories above `lib` are a prefix, whose libraries may be anybody's.
   return named(parts.at(-1)!) || (parts.includes('lib') && parts.slice(parts.indexOf('lib') + 1).some(named));
+}
+
+/** Whether a library is in a directory of the system, or of a prefix with many packages, such as conda's. */
+function isInstalled(path: string): boolean {
+  const prefix = /^(.*)\/lib(?:64)?\//.exec(path)?.[1];
+  if (prefix === undefined) return false;
+  return (
+    /^$|^\/usr\b|^\/nix\/store\//.test(prefix) ||
+    existsSync(`${prefix}/conda-meta`) ||
+    existsSync(`${prefix}/share`)
+  );
 }
 
 function hasSymbols(path: string): boolean {

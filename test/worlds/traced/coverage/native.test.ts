@@ -125,6 +125,20 @@ describe.runIf(TRACING.isMet() && GCC.isMet())('a C program', () => {
   });
 
   test.each([
+    ['main.c', 'log.c'],
+    ['log.c', 'main.c'],
+  ])('with lines only for %s counts the functions of %s', async (described, other) => {
+    const padding = 'for i in $(seq 20); do echo "void f$i(void) {}"; done > more.c';
+    const command = `${padding} && gcc -g -c ${described} -o a.o && gcc a.o ${other} more.c -o server`;
+    const { functions } = await measure(buildNative(command));
+    const ran = functions.filter(({ hasRun }) => hasRun);
+    expect(Object.fromEntries(ran.map((one) => [one.name, one.isLibrary ?? false]))).toMatchObject({
+      main: false,
+      append: true,
+    });
+  });
+
+  test.each([
     ['no symbols', `${C} -s`],
     ['unreadable', `${C} -g && objcopy --update-section .debug_abbrev=main.c server`],
   ])('runs without coverage, for the reason "%s"', async (reason, command) => {
@@ -167,6 +181,7 @@ test.each([
     'go.etcd.io/raft/v3@v3.6.0/log.go',
     { name: 'raft/v3.newLog', package: 'go.etcd.io/raft/v3', isLibrary: true },
   ],
+  ['main.get', 'example.com/kv/cmd_string.go', { name: 'main.get', package: 'main' }],
   ['net/http.Serve', 'net/http/server.go', null],
   ['example.com/kv/pb.(*Put).Reset', 'example.com/kv/pb/kv.pb.go', null],
   ['main.main.gowrap1', 'example.com/kv/main.go', null],
@@ -191,6 +206,8 @@ test.each([
   ['std::vector::clear', '/usr/include/c++/16/bits/stl_vector.h', null],
   ['gimli::Reader::read', '', null],
   ['_GLOBAL__sub_I_main', '', null],
+  ['__udivti3', '', null],
+  ['__wt_log_write', '', { package: '' }],
 ])('the scope of %s in "%s" is %j', (name, file, expected) => {
   expect(nativeScope({ name, file, line: 1 })).toEqual(expected && { name, ...expected });
 });

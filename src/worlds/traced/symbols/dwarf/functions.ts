@@ -19,11 +19,13 @@ const ASSEMBLY: readonly (number | undefined)[] = [0x31, 0x8001];
 /**
  * Yields the functions that a file's DWARF describes, one compilation unit at a time. If the linker has merged identical
  * functions, they have the same ranges. The functions of a source file that `ignores` accepts have no names, and may be left out.
+ * Adds all code that has lines to `described`.
  * @throws RangeError if the data is damaged or has an unknown format.
  */
 export function* dwarfFunctions(
   debugFile: string,
   ignores: (file: string) => boolean,
+  described: AddressRange[],
 ): Generator<CompiledFunction> {
   const path = supplementaryFileOf(debugFile);
   const supplementary = path === null ? null : new DebugInfo(readSections(path), null);
@@ -31,7 +33,7 @@ export function* dwarfFunctions(
   const reader = new FunctionReader(debugFile, declarations, new SourceFunctions(declarations, ignores));
   for (const unit of new DebugInfo(readSections(debugFile), supplementary).units()) {
     const isCompiled = unit.tag === TAG.compileUnit || unit.tag === TAG.skeletonUnit;
-    if (isCompiled && !ASSEMBLY.includes(unit.root.language?.raw)) yield* reader.functionsOf(unit);
+    if (isCompiled && !ASSEMBLY.includes(unit.root.language?.raw)) yield* reader.functionsOf(unit, described);
     declarations.forget(unit);
   }
 }
@@ -50,13 +52,14 @@ class FunctionReader {
     this.path = path;
   }
 
-  *functionsOf(unit: Unit): Generator<CompiledFunction> {
+  *functionsOf(unit: Unit, withLines: AddressRange[]): Generator<CompiledFunction> {
     const { declarations, sources } = this;
     const header = declarations.lineHeaderOf(unit);
     if (header === null) return;
     const { sections } = unit.file;
     const lines = new LineTable(header, sections);
     if (lines.sequences.length === 0) return;
+    for (const sequence of lines.sequences) withLines.push(sequence);
     const known = new Map<Declaration, SourceFunction>();
     const unitSources: UnitSources = {
       isGcc: unit.string(unit.root.producer).startsWith('GNU'),
@@ -85,7 +88,7 @@ class FunctionReader {
       // gold relocates a discarded function to its offset in its section, which may be the address of other code.
       if (rows.length === 0) continue;
       this.emitted.set(ranges[0]!.start, source);
-      yield compile(instances, ranges, rows, unitSources);
+      yield compile(instances, ranges, withoutPredecessor(rows, ranges[0]!.start, source), unitSources);
     }
     // LLVM's line tables describe only functions that have inlined others. The rest of a split unit is in another file.
     if (!isComplete) yield* this.undescribedFunctions(lines, described, unit.root.name === undefined);
@@ -126,4 +129,14 @@ class FunctionReader {
 
 function entryFirst({ ranges, entry }: Instance): AddressRange[] {
   return ranges.toSorted((a, b) => Number(b.start === entry) - Number(a.start === entry));
+}
+
+/** The empty rows at the end of a function have the address of the next function, where they precede the row of its declaration. */
+function withoutPredecessor(rows: Row[], entry: number, { file, line }: SourceFunction): Row[] {
+  const distanceOf = (row: Row) => (row.file === file && row.line >= line ? row.line - line : Infinity);
+  const atEntry = rows.filter(({ start }) => start === entry);
+  const nearest = Math.min(...atEntry.map(distanceOf));
+  const foreign =
+    line > 0 && nearest < Infinity ? atEntry.findIndex((row) => distanceOf(row) === nearest) : 0;
+  return foreign > 0 ? rows.toSpliced(rows.indexOf(atEntry[0]!), foreign) : rows;
 }

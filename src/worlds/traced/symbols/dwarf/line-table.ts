@@ -78,6 +78,7 @@ export class LineTable {
         if (start < 0) start = address;
         if (rows === null) continue;
         if (last !== null) last.end = address;
+        if (endsWithContinuation(rows)) rows.pop();
         rows.push(
           (last = { start: address, end: address, file: header.path(file), line, isStatement } as Row),
         );
@@ -99,4 +100,11 @@ export class LineTable {
     if (last !== null) last.end = address;
     return { start, end: address };
   }
+}
+
+/** Whether the last row is empty and continues a line. Its address is that of the following code, even after a call that never returns. */
+function endsWithContinuation(rows: readonly Row[]): boolean {
+  const [previous, last] = [rows.at(-2), rows.at(-1)!];
+  if (previous === undefined || previous.start === previous.end) return false;
+  return last.start === last.end && last.line === previous.line && last.file === previous.file;
 }
