@@ -56,7 +56,7 @@ function* nativeFunctions(elf: ElfTables, debugFile: string | null): Iterable<Co
   const described: AddressRange[] = [];
   if (debugFile !== null) yield* dwarfFunctions(debugFile, isIgnoredNativeFile, described);
   described.sort((a, b) => a.start - b.start);
-  const others = symbolsOf(elf).filter(({ start }) => {
+  const others = symbolsOf(elf, (start) => {
     const range = described[lastAtMost(described.length, (i) => described[i]!.start, start)];
     return range === undefined || start >= range.end;
   });
@@ -103,8 +103,8 @@ function codeSectionsOf({ sections }: ElfTables): { address: number; at: number;
   });
 }
 
-function symbolsOf(elf: ElfTables): readonly FunctionSymbol[] {
-  const symbols = new SymbolTable(elf).all();
+function symbolsOf(elf: ElfTables, isWanted: (address: number) => boolean): readonly FunctionSymbol[] {
+  const symbols = new SymbolTable(elf).all(isWanted);
   const named = symbols.reduce((sum, { start, end }) => sum + end - start, 0);
   const all = codeSectionsOf(elf).reduce((sum, { length }) => sum + length, 0);
   const isStripped = !elf.sections.some(({ name }) => name === '.symtab');

@@ -42,9 +42,10 @@ export class SymbolTable {
     this.entries.sort((a, b) => a.start - b.start);
   }
 
-  /** All functions with a size, in order and without their aliases. */
-  all(): FunctionSymbol[] {
-    return [...new Set(this.entries.map(({ start }) => start))].flatMap((start) => this.at(start) ?? []);
+  /** The functions with a size whose address `isWanted` accepts, in order and without their aliases. */
+  all(isWanted: (address: number) => boolean): FunctionSymbol[] {
+    const starts = new Set(this.entries.map(({ start }) => start).filter(isWanted));
+    return [...starts].flatMap((start) => this.at(start) ?? []);
   }
 
   /** The function that contains an address. Among aliases the shortest name wins: `write`, not `__write`. */
