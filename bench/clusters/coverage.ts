@@ -27,7 +27,7 @@ export function describeCoverage(totals: readonly PartTotals[], wanted: PartTota
     .filter(({ part }) => part === wanted)
     .map(({ unit, ...counts }) => {
       const [run, all] = [counts[`${unit}Run`], counts[unit]];
-      return `${grouped(run)} of ${grouped(all)} ${unit} (${Math.round((100 * run) / all)}%)`;
+      return `${grouped(run)} of ${grouped(all)} ${unit} (${Math.floor((100 * run) / all)}%)`;
     });
   return shares.join(', ') || '-';
 }

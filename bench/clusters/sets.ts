@@ -72,7 +72,7 @@ export const ROWS: readonly Row[] = [
     ];
   }),
   ...[ETCD, NATS, REDIS, PATRONI].map(
-    (subject): Row => ({ set: 'coverage', name: `coverage-${subject.name}`, budget: 300, subject }),
+    (subject): Row => ({ set: 'coverage', name: `coverage-${subject.module}`, budget: 300, subject }),
   ),
   ...[PATRONI, SEAWEEDFS, ETCD, HASHICORP_RAFT, EXAMPLE].map(
     (subject): Row => ({ set: 'cost', name: `cost-${subject.name}`, budget: 0, subject }),

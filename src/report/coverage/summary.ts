@@ -6,7 +6,7 @@ const MAX_REGIONS = 30;
 
 /** Tools that start scripts and health checks commonly run. Distributions strip them, and nobody wants their coverage. */
 const TOOL =
-  /^(?:\[|[ef]?grep|(?:base|dir|host|u)name|ch(?:grp|mod|own|root)|(?:mk|rm)dir|(?:md5|sha\d+)sum|cat|cp|curl|cut|date|dd|df|du|echo|expr|false|find|flock|getconf|getent|gzip|head|id|ip|jq|kill|ldconfig|ln|locale|ls|mktemp|mv|nc|nice|nohup|nproc|openssl|pgrep|printf|ps|readlink|realpath|rm|runuser|sed|seq|setpriv|setsid|sleep|sort|stat|su|sync|tail|tar|tee|test|timeout|touch|tr|true|uniq|wc|wget|which|whoami|xargs)$/;
+  /^(?:\[|[ef]?grep|(?:base|dir|host|u)name|ch(?:grp|mod|own|root)|(?:mk|rm)dir|(?:md5|sha\d+)sum|cat|cp|curl|cut|date|dd|df|du|echo|expr|false|find|flock|getconf|getent|gzip|head|id|ip|jq|kill|ldconfig|ln|locale|ls|mktemp|mv|nc|nice|nohup|nproc|openssl|pgrep|printf|ps|readlink|realpath|rm|runuser|sed|seq|setpriv|setsid|sleep|sort|stat|su|sync|tail|tar|tee|test|timeout|touch|tr|true|truncate|uniq|wc|wget|which|whoami|xargs)$/;
 
 /** A coverage report in a bounded size. Plain JSON data, which `--json` prints. */
 export interface CoverageSummary extends Omit<CoverageReport, 'programs'> {

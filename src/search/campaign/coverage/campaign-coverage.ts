@@ -16,7 +16,7 @@ import { functionKeyOf } from './function-key.ts';
 import { type LearnedCoverage, learnedCoverageFile } from './learned-coverage.ts';
 
 /** Coverage has stopped growing if the recent runs have added at most this share of it. */
-const NEGLIGIBLE = 0.03;
+const NEGLIGIBLE = 0.05;
 
 const NOTHING_LEARNED: LearnedCoverage = { campaigns: 0, runs: 0, gains: [], programs: {} };
 
