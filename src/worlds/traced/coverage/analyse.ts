@@ -19,7 +19,7 @@ const SHF_EXECINSTR = 4;
 /** The exported functions of a stripped program stand for it only if they have this share of its code. */
 const MIN_EXPORTED_SHARE = 1 / 4;
 
-/** Fewer functions without debug information are startup code. */
+/** Beside code with lines, fewer functions without lines are startup code. */
 const MIN_UNDESCRIBED = 20;
 
 /** The analysis needs more memory than the debug information has bytes. */
@@ -54,14 +54,20 @@ export function analyse(path: string, debugFile: string | null): Analysis | null
 /** A program may have debug information for only a part of its code. */
 function* nativeFunctions(elf: ElfTables, debugFile: string | null): Iterable<CompiledFunction> {
   const described: AddressRange[] = [];
-  if (debugFile !== null) yield* dwarfFunctions(debugFile, isIgnoredNativeFile, described);
+  let hasLines = false;
+  for (const compiled of debugFile === null
+    ? []
+    : dwarfFunctions(debugFile, isIgnoredNativeFile, described)) {
+    hasLines ||= nativeScope(compiled.source) !== null;
+    yield compiled;
+  }
   described.sort((a, b) => a.start - b.start);
   const others = symbolsOf(elf, (start) => {
     const range = described[lastAtMost(described.length, (i) => described[i]!.start, start)];
     return range === undefined || start >= range.end;
   });
   const functions = others.flatMap(functionOf).filter(({ source }) => nativeScope(source) !== null);
-  if (described.length === 0 || functions.length >= MIN_UNDESCRIBED) yield* functions;
+  if (!hasLines || functions.length >= MIN_UNDESCRIBED) yield* functions;
 }
 
 /** The server's own code has lines if its `main` has, and is in the package of `main` if `cargo install` has built it among its dependencies. */

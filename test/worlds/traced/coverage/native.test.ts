@@ -190,6 +190,11 @@ test.each([
   expect(goScope('example.com/kv/main.go', 'runtime/proc.go')({ name, file, line: 1 })).toEqual(expected);
 });
 
+test.runIf(TRACING.isMet() && RUST.isMet())('counts functions if only the runtime has lines', async () => {
+  const { functions } = await measure(buildNative('rustc --edition 2024 -O kv.rs -o server'));
+  expect(functions.find(({ name }) => name === 'kv::main')).toMatchObject({ file: '', hasRun: true });
+});
+
 const REGISTRY = '/home/a/.cargo/registry/src/index.crates.io-1949cf8c6b5b557f';
 
 test.each([
