@@ -61,7 +61,7 @@ export function analysedProgram(
       const bytes = gzipSync(serialize(result), { level: 1 });
       publish(shared, bytes);
       // A failure may be temporary.
-      if (typeof result !== 'string') unlessDamaged(undefined, () => addToCache(cached, bytes));
+      if (typeof result !== 'string') unlessDamaged(undefined, () => storeInCache(cached, bytes));
       return result;
     });
   if (typeof stored === 'string') return stored;
@@ -111,7 +111,7 @@ function publish(file: string, bytes: Uint8Array): void {
   renameSync(temporary, file);
 }
 
-function addToCache(file: string, bytes: Uint8Array): void {
+function storeInCache(file: string, bytes: Uint8Array): void {
   const cache = userCache('coverage');
   mkdirSync(cache, { recursive: true });
   publish(file, bytes);
