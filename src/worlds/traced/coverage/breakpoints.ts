@@ -1,11 +1,12 @@
 import { readlinkSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { ProcessMemory } from '../../local/clock/process-memory.ts';
+import { PAGE_BYTES } from '../debug/address-space.ts';
 import { startedAs } from '../kernel/program-names.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import type { CodeMapping } from '../trace/instructions.ts';
 import type { Tracee, TrapHandler } from '../trace/tracee.ts';
-import { type MeasuredProgram, PAGE_BYTES, pageOf } from './measured-program.ts';
+import { type MeasuredProgram, pageOf } from './measured-program.ts';
 import { interpretedBy } from './scope.ts';
 import { currentSession, type Loader, type Session } from './session.ts';
 

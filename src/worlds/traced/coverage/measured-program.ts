@@ -1,18 +1,16 @@
 import { lowerBound } from '../../../core/binary-search.ts';
+import { PAGE_BYTES } from '../debug/address-space.ts';
 import { withElfTables } from '../disk/elf.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import type { AddressRange } from '../symbols/frame-ranges.ts';
 import type { AnalysedProgram } from './analysis-cache.ts';
 import type { Probes } from './probes.ts';
 
-export const PAGE_BYTES = 4_096;
-
 const BREAKPOINT = PROCESSOR.instructions.breakpoint.bytes;
 
 /** One build of a program during a measurement: what has run, and which breakpoints a new process still needs. Positions are file offsets. */
 export class MeasuredProgram {
   readonly key: string;
-  readonly hasLines: boolean;
   private readonly probes: Probes;
   private readonly isHit: Uint8Array;
   /** The position of `code`. */
@@ -25,10 +23,9 @@ export class MeasuredProgram {
   /** The runs of pages with pending probes; undefined after a new hit. */
   private pages: AddressRange[] | undefined;
 
-  constructor(path: string, { key, unit, probes }: AnalysedProgram) {
+  constructor(path: string, { key, probes }: AnalysedProgram) {
     const { offsets } = probes;
     this.key = key;
-    this.hasLines = unit === 'lines';
     this.probes = probes;
     this.isHit = new Uint8Array(probes.counterCount);
     this.origin = pageOf(offsets[0]!);

@@ -195,7 +195,7 @@ test.runIf(TRACING.isMet() && RUST.isMet())('counts functions if only the runtim
   expect(functions.find(({ name }) => name === 'kv::main')).toMatchObject({ file: '', hasRun: true });
 });
 
-const REGISTRY = '/home/a/.cargo/registry/src/index.crates.io-1949cf8c6b5b557f';
+const REGISTRY = '/home/a/.cargo/registry/src/example-1949cf8c6b5b557f';
 
 test.each([
   ['kv::Log::append', '/kv/src/log.rs', { package: 'kv' }],
